@@ -55,9 +55,6 @@ impl Observer for TrialRecord {
     fn after(&mut self, trial: &Trial) {
         self.watched.after(trial);
         self.recoveries.observe(trial);
-        if trial.clock.deviation.quantile.is_some() && trial.health.changed().iter().any(|&one| trial.health.up(one)) {
-            self.returns.push(trial.clock.now);
-        }
         let knows_loads = std::mem::take(&mut self.skips_start);
         if !knows_loads && !self.skips_loads {
             self.judged_loads.advance(trial.clock.now, trial, [self.transients.loads(); 2], &self.peaks);

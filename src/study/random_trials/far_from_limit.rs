@@ -1,37 +1,35 @@
 //! Spares a failure the random trials of an objective whose limit it keeps by far, even with long durations.
 //!
-//! The *long trial* of a case has every duration far in its tail. A short duration can be worse, though, if it wins a
-//! race and begins something slow. So no remedy may be overtaken in that trial, nor in the *mixed trials*, in which each
-//! duration but a repair is short or long at random. Those also vary what is no duration, such as an election.
+//! Only a failure that is confined to [`PlainPools`] can be spared, since nothing can then race or choose at random. It
+//! has two *long trials*, with every duration far in its tail. In one of them the servers never return, since a repair
+//! could come before the health check notices the failure, and hide what that costs.
 //!
-//! That is still no strict bound: a recovery time must keep a wide margin, a load must not depend on timing, and the worst
-//! cases are tested anyway. A loss of data and a delay are always tested, since these trials stretch neither the age of a
-//! backup nor a peak of demand.
+//! A recovery time must still keep a wide margin, a load must not depend on timing, and the worst cases are tested anyway.
+//! A loss of data and a delay are always tested, since these trials stretch neither the age of a backup nor a peak of
+//! demand.
 
 use crate::execution::context::Context;
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::goal::Goal;
 use crate::search::ceiling::Ceiling;
-use crate::trial::failure_study::{Detail, FailureStudy};
+use crate::structure::plain_pools::PlainPools;
+use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::SharedSort;
 use hadr_core::sorted::SortedMap;
-use hadr_record::{Key, Outcome, TrialRecord};
-use hadr_sim::engine::{Law, RandomSource};
+use hadr_record::{Key, Outcome};
+use hadr_sim::engine::Law;
 use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
-use hadr_sim::system::{Component, Instance, System};
-use hadr_sim::{AttemptSet, Deviation, Trial};
+use hadr_sim::system::{Instance, System};
+use hadr_sim::{Deviation, Injection, Trial};
+use std::cell::LazyCell;
 
-/// The probability that a duration is longer than in the long trial.
+/// The probability that a duration is longer than in the long trials.
 const TAIL: f64 = 0.001;
-/// With a probability of 1 - 0.75^16 = 99%, one of so many has a given duration short, and another long.
-const MIXED_TRIALS: u32 = 16;
 /// An objective with a higher confidence depends on durations that are about as rare.
 pub(super) const MAX_CONFIDENCE: f64 = 0.99;
-/// The share of an RTO that the long trial may take. Sampled values have exceeded that trial by up to 16%.
+/// The share of an RTO that a long trial may take.
 const RECOVERY_MARGIN: f64 = 0.5;
-/// The share of the allowed violations that failed attempts may use up.
-const ATTEMPT_MARGIN: f64 = 0.5;
 /// So many of the worst cases with mean times keep their tests, and as many of the worst with long ones. They give the
 /// objective its value.
 const KEPT: usize = 3;
@@ -41,7 +39,7 @@ struct Candidate {
     /// An index into the study's cases.
     case: usize,
     mean_times: f64,
-    /// Its highest value in the long and the mixed trials.
+    /// The highest value that it has with mean times or in a long trial.
     bound: f64,
 }
 
@@ -49,6 +47,7 @@ struct Candidate {
 pub(super) fn drop_tests(study: &FailureStudy, outcomes: &mut [Outcome]) {
     let context = study.context;
     let has_fixed_shares = has_fixed_shares(context.system);
+    let plain = LazyCell::new(|| PlainPools::new(study.scenario, context.system));
     let mut by_objective = Vec::new();
     for (number, goal) in (0..).zip(context.goals) {
         let is_eligible = if goal.limits_load() {
@@ -57,7 +56,8 @@ pub(super) fn drop_tests(study: &FailureStudy, outcomes: &mut [Outcome]) {
             // Each service of a list has a worst case of its own.
             goal.limits_recovery() && !goal.has_list()
         };
-        by_objective.push(if is_eligible { candidates(Key::objective(number), goal, study, outcomes) } else { vec![] });
+        let key = Key::objective(number);
+        by_objective.push(if is_eligible { candidates(key, goal, &plain, study, outcomes) } else { vec![] });
     }
 
     let wanted = by_objective.iter().flatten().map(|candidate| candidate.case).collect();
@@ -80,17 +80,17 @@ fn highest_value(goal: &Goal) -> f64 {
     if goal.limits_load() { goal.limit() } else { RECOVERY_MARGIN * goal.limit() }
 }
 
-/// The cases that keep the margin with mean times, except the worst of them. None if the others would all be kept too.
-fn candidates(key: Key, goal: &Goal, study: &FailureStudy, outcomes: &[Outcome]) -> Vec<Candidate> {
+/// The `plain` cases that keep the margin with mean times, except the worst of them. The list is empty if the others
+/// would all be kept too.
+fn candidates(key: Key, goal: &Goal, plain: &PlainPools, study: &FailureStudy, outcomes: &[Outcome]) -> Vec<Candidate> {
     let mut all = Vec::new();
     for (index, (outcome, case)) in outcomes.iter().zip(study.cases).enumerate() {
         let Some(test) = outcome.drawn.tests.get(&key) else { continue };
         let mean_times = outcome.expected[&key];
         if test.confidence() <= MAX_CONFIDENCE
             && mean_times <= highest_value(goal)
-            && outcome.history.attempt_risk <= ATTEMPT_MARGIN * test.allowed()
             && case.incident().is_none()
-            && (goal.limits_recovery() || fails_only_servers(case, study.context.system))
+            && plain.confine(&case.script, study.context.system)
         {
             all.push(Candidate { case: index, mean_times, bound: f64::INFINITY });
         }
@@ -120,17 +120,12 @@ fn has_fixed_shares(system: &System) -> bool {
         && instances.all(|instance| matches!(system.start_of(instance), Law::Fixed(_)))
 }
 
-/// A place or a link can cut servers off from their dependencies, for as long as a failover happens to take.
-fn fails_only_servers(case: &Case, system: &System) -> bool {
-    !case.has_maintenance() && case.failures(system).all(|(_, component)| matches!(component, Component::Instance(_)))
-}
-
-/// By case; none if a long trial has gone wrong, which is no fault of the design.
+/// Returns the bounds by case, or none if a long trial has gone wrong, which is no fault of the design.
 fn long_trials(mut wanted: Vec<usize>, study: &FailureStudy) -> Option<SortedMap<usize, Bounds>> {
     if wanted.is_empty() {
         return None;
     }
-    // A case with mean repair times shares the long trial of the one with random repair times.
+    // A case with mean repair times shares the long trials of the one with random repair times.
     wanted.shared_sort();
     wanted.dedup();
     let mut sharing: SortedMap<_, Vec<usize>> = SortedMap::new();
@@ -158,55 +153,44 @@ fn long_trials(mut wanted: Vec<usize>, study: &FailureStudy) -> Option<SortedMap
     (!study.context.is_stopped()).then_some(all)
 }
 
-/// By objective: its highest value in the long and the mixed trials of a case; infinite if they bound nothing.
+/// The highest value of each objective in the long trials of a case. It is infinite if they bound nothing.
 #[derive(Clone)]
 struct Bounds(Vec<f64>);
 
 impl Bounds {
     fn of(case: &Case, calendar: &Calendar, study: &FailureStudy, trial: &mut Trial) -> Self {
-        let Context { system, goals, seed, .. } = *study.context;
-        let mut long = case.clone().with_deviation(Deviation::at_tail(TAIL, Some(AttemptSet::default())));
+        let Context { system, goals, .. } = *study.context;
+        let mut long = case.clone().with_deviation(Deviation::at_tail(TAIL, None));
         let ceiling = if calendar.has_varying_demand() { Ceiling::of(&long, calendar, study) } else { None };
         if let Some(ceiling) = ceiling {
             long = ceiling.at_peak(&long);
         }
-        let long_record = study.mean_times(trial, &long);
-        if ceiling.is_some() && !Ceiling::holds(&long, &long_record, false, system) {
-            return Self(vec![f64::INFINITY; goals.len()]);
-        }
 
         let has_highest_demand = ceiling.is_some() || !calendar.has_varying_demand();
-        let least = |goal: &Goal| if goal.limits_load() && !has_highest_demand { f64::INFINITY } else { 0.0 };
-        let mut bounds = Self(goals.iter().map(least).collect());
-        bounds.raise(&long, &long_record, trial, study);
-        // The repairs of its script stay long, and any other takes its mean time.
-        long.has_mean_repairs = true;
-        for number in 1..=MIXED_TRIALS {
-            if goals.iter().zip(&bounds.0).all(|(goal, &bound)| bound > highest_value(goal)) {
-                break;
-            }
-            let record =
-                study.simulate(trial, &long, RandomSource::trial(seed, number), Detail::Verdicts(&long_record));
-            bounds.raise(&long, &record, trial, study);
+        let mut bounds = Vec::new();
+        for goal in goals {
+            bounds.push(if goal.limits_load() && !has_highest_demand { f64::INFINITY } else { 0.0 });
         }
-        bounds
-    }
-
-    /// `trial` has just produced the `record`.
-    fn raise(&mut self, case: &Case, record: &TrialRecord, trial: &Trial, study: &FailureStudy) {
-        let Context { system, goals, .. } = *study.context;
-        let may_take_other_course = record.has_called || record.has_overtaken_remedy(trial);
-        for (number, (goal, bound)) in goals.iter().zip(&mut self.0).enumerate() {
-            let has_few_failed_attempts =
-                goal.test().is_some_and(|test| record.attempt_risk <= ATTEMPT_MARGIN * test.allowed());
-            match study.objective_value(number, case, record) {
-                Some(value) if has_few_failed_attempts && !may_take_other_course => {
-                    // A stricter reading can withhold a pass, so it must keep the margin too.
-                    let readings = goal.readings.iter().map(|&reading| goal.measure_reading(reading, record, system));
-                    *bound = readings.fold(bound.max(value), f64::max);
+        for case in [&long, &without_repairs(&long)] {
+            let record = study.mean_times(trial, case);
+            if ceiling.is_some() && !Ceiling::holds(case, &record, false, system) {
+                return Self(vec![f64::INFINITY; goals.len()]);
+            }
+            for (number, (goal, bound)) in goals.iter().zip(&mut bounds).enumerate() {
+                *bound = bound.max(study.objective_value(number, case, &record).unwrap_or(f64::INFINITY));
+                // A stricter reading can withhold a pass, so it must keep the margin too.
+                for &reading in &goal.readings {
+                    *bound = bound.max(goal.measure_reading(reading, &record, system));
                 }
-                _ => *bound = f64::INFINITY,
             }
         }
+        Self(bounds)
     }
+}
+
+/// The same case, in whose trial with mean times no server returns.
+fn without_repairs(case: &Case) -> Case {
+    let mut lasting = case.clone();
+    lasting.script.retain(|(_, action)| !matches!(action, Injection::Repair(_)));
+    lasting
 }

@@ -4,10 +4,11 @@
 //! list has no users, and so no percentiles to report.
 
 use crate::failures::case::Case;
+use crate::structure::successors::has_random_successor;
 use crate::trial::failure_study::FailureStudy;
 use hadr_record::TrialRecord;
-use hadr_sim::system::Service;
 use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
+use hadr_sim::system::{DetectionMethod, GroupSpec, Service};
 use hadr_sim::{Deviation, Trial};
 
 /// The probability of a duration beyond each of the two trials that are compared with mean times.
@@ -20,9 +21,26 @@ pub(crate) fn hold<'c>(cases: impl Iterator<Item = &'c Case> + Send, study: &Fai
     if !context.goals.iter().all(|goal| goal.test().is_none() || goal.limits_recovery() || goal.limits_data_loss()) {
         return false;
     }
+    if context.system.groups.iter().any(has_hidden_chance) {
+        return false;
+    }
     let mut are_fixed = true;
     study.map_trials(cases, has_fixed_figures, |is_fixed| are_fixed &= is_fixed);
     are_fixed && Shortcuts::of(context.system).take(Shortcut::FixedTimes)
+}
+
+/// Whether a failover depends on chance in a way that short and long durations do not show: on the phase of a heartbeat,
+/// on an election, or on which replica has the newest data.
+fn has_hidden_chance(group: &GroupSpec) -> bool {
+    let has_stated_detection = match &group.detect.method {
+        DetectionMethod::After(_) => true,
+        DetectionMethod::Check(check) => check.after.is_some(),
+        DetectionMethod::Lease
+        | DetectionMethod::Advertisement
+        | DetectionMethod::Election { .. }
+        | DetectionMethod::Heartbeat { .. } => false,
+    };
+    has_random_successor(group) || !(group.is_manual || has_stated_detection)
 }
 
 fn has_fixed_figures(study: &FailureStudy, trial: &mut Trial, case: &Case) -> bool {

@@ -3,7 +3,8 @@
 //! A trial that needs nobody with duty hours, no window and no backup with `at` would take the same course at any time.
 //! While no trial makes such a *call*, the test at the first time is therefore the test at the others.
 //!
-//! Without backups, the age of a batch decides only how much data is lost, and the oldest loses most.
+//! Without backups, the age of a batch decides only how much data is lost, and the oldest loses most. With several
+//! replicas, though, their ages also decide which is promoted.
 //!
 //! `hold_back` takes the first rounds of the other times away. After each round, `release` gives them back to the cases
 //! whose source has made a call at another time of the week. Once the verdicts are decided, `copy_tests` completes those
@@ -13,6 +14,7 @@ use super::rounds::Round;
 use crate::failures::schedules::has_backup_phases;
 use crate::goal::Goal;
 use crate::search::refine::exceeds;
+use crate::structure::successors::has_random_successor;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::{Key, Outcome};
@@ -114,7 +116,9 @@ fn stands_for(source: usize, other: usize, outcomes: &[Outcome], study: &Failure
     let is_at_other_time = study.cases[source].script != study.cases[other].script;
     let phases = (study.cases[source].phase, study.cases[other].phase);
     let has_backups = !system.restores.is_empty() || has_backup_phases(system);
-    let has_older_batch = phases == (SchedulePhase::Oldest, SchedulePhase::Any) && !has_backups;
+    let has_older_batch = phases == (SchedulePhase::Oldest, SchedulePhase::Any)
+        && !has_backups
+        && !system.groups.iter().any(has_random_successor);
     let (source, other) = (&outcomes[source], &outcomes[other]);
     let has_called = source.history.has_called || other.history.has_called;
     if (phases.0 != phases.1 && !has_older_batch) || (is_at_other_time && has_called) {

@@ -32,6 +32,14 @@ impl Footprint {
         self.contains(Element::Staff)
     }
 
+    /// The services that it names. A footprint that holds everything also `involves_operators`.
+    pub fn services(&self) -> impl Iterator<Item = Service> {
+        self.0.iter().filter_map(|element| match *element {
+            Element::Service(service) => Some(service),
+            _ => None,
+        })
+    }
+
     pub fn is_independent_of(&self, other: &Self) -> bool {
         !self.is_everything() && !other.is_everything() && self.0.is_disjoint(&other.0)
     }

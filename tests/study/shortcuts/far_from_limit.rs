@@ -3,7 +3,7 @@
 use super::sample::{check, is_within};
 use super::studies::{MAX_SIZE, run, without_year};
 use crate::study::reference::designs::{Options, draw};
-use crate::support::{Random, baseline, sample_size};
+use crate::support::{MustReplace, Random, baseline, read, read_text, sample_size};
 use hadr::results::{Held, Verdict};
 use hadr::scenario::model::Objective;
 use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
@@ -57,14 +57,65 @@ fn a_mild_failure_that_misses_only_in_some_trials_is_found() {
     }
 }
 
-/// The failover takes under a minute, so only the quicker operator could ever be involved.
+/// Each of these takes under a minute in any trial, so only the structure of the design can call for random ones.
 #[test]
-fn office_hours_call_for_trials_only_if_an_alert_lasts_until_it_is_noticed() {
-    for (notice, is_sampled) in [("5 min", false), ("10 s", true)] {
-        let people = format!("people: {{dba: {{notice: {notice}, decide: 10 min, hours: Mon-Fri 08:00-18:00}}}}");
-        let verdict = beside_slower_pools("{instances: 3, failover: {like: patroni, forced_by: dba}}", &people);
-        let primary = verdict.failures.iter().find(|failure| failure.when.ends_with(" mild/1")).expect("it is covered");
-        assert_eq!(primary.trials > 0, is_sampled, "{notice}");
+fn a_failure_that_can_lead_to_more_than_a_health_check_gets_random_trials() {
+    let pool = "{instances: 2}";
+    let cases: [(&str, &[&str], bool); _] = [
+        (pool, &[], false),
+        (pool, &["services.other={instances: 3, failover: patroni}", "services.mild.needs=other"], false),
+        ("{instances: 3, failover: patroni}", &[], true),
+        ("{instances: 2, replaced_after: 5 min}", &[], true),
+        ("{instances: 2, restart: 5 s}", &[], true),
+        ("{instances: 2, repair: dba}", &[], true),
+        ("{instances: 2, capacity_each: 100 users, overload: crash}", &[], true),
+        ("{instances: 2, capacity_each: 100 users, autoscale: {max: 4}}", &[], true),
+        ("{instances: 2, sign_in_rate_each: 100 users/s}", &[], true),
+        (pool, &["services.other={instances: 2, needs: mild, failover: {witness: managed}}"], true),
+        (pool, &["services.other={instances: 2, failover: {witness: mild}}"], true),
+        (pool, &["services.other={instances: 2, runs_on: mild}"], true),
+        (pool, &["services.other={instances: 2, needs: mild, health_check: {deep: true}}"], true),
+        (pool, &["services.other={instances: 2}", "users.few.fallback=[other]"], true),
+        (pool, &["runbooks.look={when: {lost: mild}, by: dba, steps: [{title: look, duration: 1 min}]}"], true),
+    ];
+    for (mild, settings, is_sampled) in cases {
+        let mut design = read(&with_slower_pools(mild, DBA), settings).designs.remove(0);
+        design.scenario.study.year.trials = Some(0);
+        let verdict = run(&design, 1, 1, Shortcuts::ALL).objectives.remove(0);
+        let failure = verdict.failures.iter().find(|failure| failure.when.contains(" mild")).expect("it is covered");
+        assert_eq!(failure.trials > 0, is_sampled, "{mild} with {settings:?}");
+    }
+}
+
+/// With long durations, the repair after 100 s comes before the check notices anything. In 1 - exp(-1 / 6) = 15% of the
+/// trials it notices first, and 43% of those take over 500 s more to admit the only server again.
+#[test]
+fn a_health_check_that_usually_misses_a_short_failure_is_sampled() {
+    let mild = "{mttr: {uniform: [100 s, 100 s]},
+                 health_check: {noticed_after: {exponential: 10 min}, fail_open: false}}";
+    let verdict = beside_slower_pools(mild, "");
+    assert_eq!(verdict.verdict, Held::Missed);
+    assert!(verdict.when.is_some_and(|when| when.contains("mild")));
+}
+
+/// The name of a service decides its random numbers, and so whether a few trials promote the remote replica.
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn a_slow_successor_that_chance_chooses_is_found_under_every_name() {
+    const NAMES: [&str; 15] = [
+        "pg", "mongo", "db", "sql", "data", "store", "orders", "main", "ledger", "users-db", "postgres", "cluster",
+        "backend", "records", "stock",
+    ];
+    for (file, stated, minutes) in [("race-lag", "pg", 20.5), ("race-election", "mongo", 20.2)] {
+        let text = read_text(format!("tests/fixtures/study/{file}.yaml"));
+        for name in NAMES {
+            let renamed = text
+                .must_replace(&format!("  {stated}:"), &format!("  {name}:"))
+                .must_replace(&format!("[{stated},"), &format!("[{name},"));
+            let verdict = run(&without_year(&renamed), 1, 1, Shortcuts::ALL).objectives.remove(0);
+            assert_eq!(verdict.verdict, Held::Missed, "{name} in {file}");
+            assert!(is_within(0.01, verdict.value, minutes * 60.0), "{name} in {file}: {}", verdict.value);
+        }
     }
 }
 
@@ -83,9 +134,35 @@ fn a_harmful_runbook_that_only_a_quick_operator_begins_is_found() {
     assert!(verdict.when.is_some_and(|when| when.contains("mild")));
 }
 
-/// Something harmful, which is usually too slow, races whatever ends the outage.
+/// A database of up to seven members, in which a race or a random choice can begin something slow.
 fn with_race(seed: u64) -> String {
     let mut random = Random::new(seed);
+    let members = 3 + random.below(5);
+    if seed.is_multiple_of(2) {
+        with_slow_successor(members, &mut random)
+    } else {
+        with_slow_remedy(members, &mut random)
+    }
+}
+
+/// One member is in another site, and takes long to promote. An election or the lags choose it now and then.
+fn with_slow_successor(members: usize, random: &mut Random) -> String {
+    let choice = random.pick(&[
+        "like: mongodb",
+        "like: patroni, voters: managed, replication: {asynchronous: {lag: {uniform: [1 s, 5 s]}}}",
+        "witness: managed, replication: {asynchronous: {lag: {exponential: 1 s}}}",
+    ]);
+    let near = members - 1;
+    let mild = format!(
+        "{{instances: {{near: {near}, far: 1}}, failover: {{{choice}, promotion: {{duration: 1 s, cross_site: 20 min}}}}}}"
+    );
+    let text = with_slower_pools(&mild, "places: [near, far]");
+    text.must_replace("rto: 10 min", "rto: 10 min, after: instance")
+        .replace("{instances: 2, health_check", "{in: near, instances: 2, health_check")
+}
+
+/// Something harmful, which is usually too slow, races whatever ends the outage.
+fn with_slow_remedy(members: usize, random: &mut Random) -> String {
     let slow = random.pick(&[
         "{exponential: 3 min}",
         "{exponential: 10 min}",
@@ -109,7 +186,7 @@ fn with_race(seed: u64) -> String {
             format!("witness: managed, detect: {{noticed_after: {quick}}}")
         }
     };
-    with_slower_pools(&format!("{{instances: 3, {ending}, failover: {{{failover}}}}}"), &further)
+    with_slower_pools(&format!("{{instances: {members}, {ending}, failover: {{{failover}}}}}"), &further)
 }
 
 #[test]

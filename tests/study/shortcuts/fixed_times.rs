@@ -50,3 +50,29 @@ fn random_trials_give_the_same_verdicts_and_values_sampled() {
         all
     });
 }
+
+/// It takes 28 s with mean, short and long durations, but up to 33 s with the phase of the lease.
+const LEASE: &str = "
+hadr: 1
+places: [lost, near, far]
+services:
+  db: {instances: {lost: 1, near: 3, far: 1}, failover: {like: patroni, voters: managed, replication: synchronous}}
+objectives: {back: {rto: {at_most: 29 s, after: disaster lost, of: db}}}
+";
+/// The member in `far` wins one election in four, but none with mean, short or long durations.
+const ELECTION: &str = "
+hadr: 1
+places: [near, far]
+services:
+  db: {instances: {near: 4, far: 1}, failover: {like: mongodb, promotion: {duration: 1 s, cross_site: 20 min}}}
+objectives: {back: {rto: {at_most: 5 min, after: [disaster far, primary], of: db}}}
+";
+
+#[test]
+fn a_list_whose_failover_depends_on_a_phase_or_an_election_gets_random_trials() {
+    for text in [LEASE, ELECTION] {
+        let design = baseline(text);
+        assert!(design.scenario.is_list());
+        assert_eq!(run(&design, 1, 1, Shortcuts::ALL).objectives[0].verdict, Held::Missed, "{text}");
+    }
+}

@@ -4,6 +4,7 @@ use super::sample::{EXACT, assert_same, check, is_within};
 use crate::study::reference::designs::{Options, draw};
 use crate::support::{NEVER, Random, baseline, check_regressions, sample_size, stated_seed};
 use hadr::Report;
+use hadr::results::Held;
 use hadr::scenario::Design;
 use hadr::scenario::model::Sampling;
 use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
@@ -200,4 +201,24 @@ fn the_oldest_batch_gives_the_verdicts_of_every_age_sampled() {
         }
         all
     });
+}
+
+/// Each replica has its own phase, so the remote one has the newest batch in half of the failovers. Just before a batch,
+/// both are equally old, and the first is promoted.
+#[test]
+fn the_oldest_batch_hides_no_promotion_of_a_slow_replica() {
+    let text = "hadr: 1
+places: [near, far]
+services:
+  db:
+    instances: {near: 2, far: 1}
+    failover:
+      witness: managed
+      promotion: {duration: 1 s, cross_site: 20 min}
+      replication: {batches: {every: 15 min, duration: 10 s}}
+users: {staff: {count: 100, enter: db}}
+objectives: {back: {rto: 5 min, after: primary}, kept: {rpo: 1 h, after: primary}}";
+    let back = run(&without_year(text), 1, 1, Shortcuts::ALL).objectives.remove(0);
+    assert_eq!(back.verdict, Held::Missed);
+    assert!(is_within(0.02, back.value, 1200.0), "{}", back.value);
 }
