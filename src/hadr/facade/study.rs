@@ -1,14 +1,14 @@
 //! The builder that runs studies.
 
-use super::analysis::{Analysis, Designs};
-use super::event::Event;
-use super::explain::{self, Inquiry, Simulator};
-use super::fit::{self, Fitted};
-use super::model::Model;
-use super::parameter::Parameter;
-use super::session::{Options, Part, Session};
 use super::work_dir::{Location, SavedStudy, identity};
-use super::{capacity, compare, optimize, replay, stress};
+use crate::model::Model;
+use crate::model::parameter::Parameter;
+use crate::studies::analysis::{Analysis, Designs};
+use crate::studies::event::Event;
+use crate::studies::explain::{self, Inquiry, Simulator};
+use crate::studies::fit::{self, Fitted};
+use crate::studies::session::{Options, Part, Session};
+use crate::studies::{capacity, compare, optimize, replay, stress};
 use hadr_core::checkpoint::{Findings, Shard, Store};
 use hadr_core::phrase::one_line;
 use hadr_input::fit::FitOptions;

@@ -1,4 +1,4 @@
-//! The edits that may meet a missed objective. This module only proposes them: `facade::explain` simulates.
+//! The edits that may meet a missed objective. This module only proposes them: `studies::explain` simulates.
 //!
 //! No edit changes demand, failure rates, repair times, incidents or objectives, which would "fix" almost anything.
 

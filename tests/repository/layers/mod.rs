@@ -20,7 +20,9 @@ const LAYERS: &[(&str, &str, &[&str])] = &[
     ("input", "legacy", &["members"]),
     ("input", "import", &["cells", "tabular", "legacy"]),
     ("hadr", "fix", &[]),
-    ("hadr", "facade", &["fix"]),
+    ("hadr", "model", &[]),
+    ("hadr", "studies", &["fix", "model"]),
+    ("hadr", "facade", &["fix", "model", "studies"]),
 ];
 
 #[test]

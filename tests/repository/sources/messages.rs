@@ -48,7 +48,7 @@ const MAY_READ_WORDS: &[&str] = &[
 const MAY_READ_SENTENCES: &[&str] = &[
     "src/results/report/earlier.rs",
     // A warning is new if no earlier one says the same. `Problem` can gain no kind, and its position moves with `-P`.
-    "src/hadr/facade/capacity.rs",
+    "src/hadr/studies/capacity.rs",
 ];
 
 #[test]

@@ -1,6 +1,6 @@
 //! The values of a design that a slider can change, each with its steps.
 
-use crate::facade::model::Model;
+use crate::model::Model;
 use hadr_core::ordering::SharedSort;
 use hadr_core::value::Span;
 use hadr_results::figure::amount;

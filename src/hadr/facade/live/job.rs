@@ -1,10 +1,10 @@
 //! One simulation that the page needs.
 
 use super::outcome::Outcome;
-use crate::facade::event::Event;
-use crate::facade::explain::Inquiry;
-use crate::facade::model::Model;
 use crate::facade::study::Study;
+use crate::model::Model;
+use crate::studies::event::Event;
+use crate::studies::explain::Inquiry;
 use hadr_core::phrase::one_line;
 use hadr_results::{Error, Report};
 use hadr_scenario::model::serialize::scenario_digest;

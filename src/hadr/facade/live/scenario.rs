@@ -1,7 +1,7 @@
 //! A checked scenario, or one design of it.
 
 use super::{controls, plan};
-use crate::facade::model::Model;
+use crate::model::Model;
 use hadr_core::shell::{design_options, shell_file, shell_option};
 use hadr_input::legacy;
 use hadr_results::Error;

@@ -1,7 +1,7 @@
 //! The text of a scenario with its baseline. Each step of a change gives another, so every step is checked.
 
 use super::batch::edit_all;
-use crate::facade::model::Model;
+use crate::model::Model;
 use hadr_core::phrase::quote;
 use hadr_results::Error;
 use hadr_scenario::edit::Source;

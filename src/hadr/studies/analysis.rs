@@ -1,8 +1,8 @@
 //! The kinds of study, and the designs that each one simulates.
 
 use super::baseline::Baseline;
-use super::model::{Model, is_same};
-use super::parameter::{Parameter, combinations};
+use crate::model::parameter::{Parameter, combinations};
+use crate::model::{Model, is_same};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_record::inventory_of;
 use hadr_results::Error;
@@ -48,7 +48,7 @@ pub enum Analysis {
 
 impl Analysis {
     /// The values that override the file in all its designs.
-    pub(super) fn common_settings(&self, model: &Model) -> Vec<Setting> {
+    pub(crate) fn common_settings(&self, model: &Model) -> Vec<Setting> {
         let mut settings = model.settings().to_vec();
         if let Self::Sweep(parameters) | Self::Optimize(parameters) = self {
             settings.extend(fixed_settings(parameters));
@@ -58,7 +58,7 @@ impl Analysis {
 }
 
 /// One design of a study.
-pub(super) struct Entry {
+pub(crate) struct Entry {
     pub title: String,
     pub design: Design,
     pub settings: Vec<Setting>,
@@ -93,7 +93,7 @@ impl Entry {
 
 /// The designs of a study, in the order of their simulation. There is at least one.
 #[derive(Default)]
-pub(super) struct Designs {
+pub(crate) struct Designs {
     pub entries: Vec<Entry>,
     /// The title and the first error of each design that is left out.
     pub invalid: Vec<(String, String)>,
@@ -326,7 +326,7 @@ fn abbreviated(Setting { path, value }: &Setting) -> String {
     format!("{}={value}", name.strip_suffix(".instances").unwrap_or(name).replace(".in_each.", "@"))
 }
 
-pub(super) fn first_error(problems: &Problems) -> String {
+pub(crate) fn first_error(problems: &Problems) -> String {
     let error = problems.iter().find(|problem| problem.severity == Severity::Error);
     error.map(|error| error.message.clone()).unwrap_or_default()
 }

@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 const CHARTED: usize = 8;
 
 /// The report of the best design, or else of the one closest to passing, with all candidates.
-pub(super) fn run(session: &mut Session, invalid: &[(String, String)]) -> Option<Report> {
+pub(crate) fn run(session: &mut Session, invalid: &[(String, String)]) -> Option<Report> {
     let mut search = Search::default();
     let extent = session.runner.request.extent;
     // The last entry is the baseline. It is simulated on its own only if it is no candidate.

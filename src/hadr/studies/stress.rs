@@ -8,7 +8,7 @@ use hadr_scenario::model::Coverage;
 use hadr_study::Asked;
 
 /// The report has only the objectives that cover double failures, and random trials only if there are any.
-pub(super) fn run(session: &mut Session) -> Option<Report> {
+pub(crate) fn run(session: &mut Session) -> Option<Report> {
     let objectives = &session.entries[0].design.scenario.objectives;
     let is_kept = |name: &str| objectives.get(name).is_some_and(|objective| objective.coverage() != Coverage::Single);
     let trials = if objectives.keys().any(|name| is_kept(name)) { session.asked.trials.unwrap_or(1) } else { 0 };

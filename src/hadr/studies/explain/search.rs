@@ -6,9 +6,9 @@
 //! that edit passes but need not be the least. If it makes something else worse, the next stronger edits are tried.
 
 use super::simulator::{Simulator, Times};
-use crate::facade::event::Event;
-use crate::facade::model::Model;
 use crate::fix::{Clues, Means, Plan, Remedy, obstacles, remedies};
+use crate::model::Model;
+use crate::studies::event::Event;
 use hadr_core::ordering::SharedSort;
 use hadr_results::estate::is_estate;
 use hadr_results::failure::overload::{above_capacity, overloads};

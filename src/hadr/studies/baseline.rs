@@ -18,7 +18,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 use std::sync::atomic::AtomicBool;
 
-pub(super) struct Baseline {
+pub(crate) struct Baseline {
     design: Design,
     system: System,
     /// Its own, and those of every rival.
@@ -186,7 +186,7 @@ impl Baseline {
 }
 
 /// (objective, failure) for each failure above the limit that an objective does not cover, and passes without.
-pub(super) fn omissions(report: &Report) -> Vec<(String, String)> {
+pub(crate) fn omissions(report: &Report) -> Vec<(String, String)> {
     let mut all = Vec::new();
     for verdict in &report.objectives {
         for note in &verdict.notes {

@@ -4,7 +4,7 @@ use super::analysis::Entry;
 use super::baseline::Baseline;
 use super::event::Event;
 use super::explain::Simulator;
-use super::model::reported_settings;
+use crate::model::reported_settings;
 use hadr_core::checkpoint::{Checkpoint, Role, Shard, Store};
 use hadr_results::estate::withhold_unproven_passes;
 use hadr_results::failure::overload::PoolOverload;
@@ -20,7 +20,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 /// The options that affect a result.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(super) struct Options {
+pub(crate) struct Options {
     pub seed: Option<u64>,
     pub trials: Option<u32>,
     pub trial: Option<u32>,
@@ -36,13 +36,13 @@ pub(super) struct Options {
 
 /// How much of a study this process does.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Part {
+pub(crate) enum Part {
     All,
     Shard(Shard),
     Merge,
 }
 
-pub(super) struct Session<'a> {
+pub(crate) struct Session<'a> {
     pub entries: &'a [Entry],
     pub baseline: Option<&'a Baseline>,
     /// The values that override the file in all designs.

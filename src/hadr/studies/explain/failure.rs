@@ -2,7 +2,7 @@
 
 use super::reasons;
 use super::simulator::{Simulator, keep_objectives};
-use crate::facade::model::Model;
+use crate::model::Model;
 use hadr_core::phrase::one_line;
 use hadr_core::spelling::folded;
 use hadr_core::value::{Span, Until};

@@ -1,5 +1,8 @@
 //! A checked scenario, with its source, so that values can be changed and checked again.
 
+mod failure_name;
+pub(crate) mod parameter;
+
 use hadr_core::phrase::instead;
 use hadr_core::spelling::{displayed, respell, same_name};
 use hadr_input::legacy::Current;
@@ -162,26 +165,26 @@ impl Model {
     }
 
     /// The name and the text of its file, in today's language.
-    pub(super) fn current_text(&self) -> Result<(String, String), Error> {
+    pub(crate) fn current_text(&self) -> Result<(String, String), Error> {
         let current = Current::new(&self.source.name, self.source.text.as_bytes(), &[])?;
         Ok((current.name.into(), String::from_utf8_lossy(&current.bytes).into()))
     }
 
     /// The same settings and selection, applied to another text.
-    pub(super) fn with_yaml(&self, text: &str) -> Result<Self, Error> {
+    pub(crate) fn with_yaml(&self, text: &str) -> Result<Self, Error> {
         let name = Path::new(&self.source.name).with_extension("yaml").to_string_lossy().into();
         Source { name, text: text.into(), ..self.source.clone() }.try_into()
     }
 
     /// The text of its file, if that is YAML in today's language.
-    pub(super) fn yaml(&self) -> Option<&str> {
+    pub(crate) fn yaml(&self) -> Option<&str> {
         let Source { name, text, .. } = &self.source;
         let is_current = self.current_text().is_ok_and(|(_, current)| current == *text);
         (is_current && !hadr_scenario::is_json(name, text) && !hadr_scenario::is_imported(name, text)).then_some(text)
     }
 
     /// The same file as `--variant` and `-P` with only these settings read it.
-    pub(super) fn reread(&self, variant: Option<&str>, settings: &[Setting]) -> Result<Self, Error> {
+    pub(crate) fn reread(&self, variant: Option<&str>, settings: &[Setting]) -> Result<Self, Error> {
         let Source { name, text, .. } = &self.source;
         match variant {
             Some(variant) => Self::parse_variant(name, text.as_bytes(), variant, settings),
@@ -195,12 +198,12 @@ impl Model {
     }
 
     /// One design with further settings, whether or not they have an effect, or suit the other variants.
-    pub(super) fn derive(&self, variant: &str, settings: &[Setting]) -> Result<Design, Problems> {
+    pub(crate) fn derive(&self, variant: &str, settings: &[Setting]) -> Result<Design, Problems> {
         self.build(settings, Selection { variant, after_variant: self.own_count(settings.len()), checked: 0 })
     }
 
     /// Like `derive`. An earlier setting of the same path is dropped, so that no warning calls it replaced.
-    pub(super) fn derive_with_warnings(
+    pub(crate) fn derive_with_warnings(
         &self,
         variant: &str,
         added: &[Setting],
@@ -234,7 +237,7 @@ impl Model {
 
     /// Like `derive`, without the settings that the variant overrides or has no use for. Returns the others too, so
     /// that `--variant` and `-P` with these give the same design.
-    pub(super) fn candidate(&self, variant: &str, settings: &[Setting]) -> Result<(Design, Vec<Setting>), Problems> {
+    pub(crate) fn candidate(&self, variant: &str, settings: &[Setting]) -> Result<(Design, Vec<Setting>), Problems> {
         let build_checked = |settings: &[Setting], checked: usize| {
             let after_variant = self.own_count(settings.len()).max(checked);
             self.build(settings, Selection { variant, after_variant, checked })
@@ -283,7 +286,7 @@ impl Model {
     }
 
     /// The rates and times that the file or a setting states for the selected design.
-    pub(super) fn stated(&self) -> Vec<Setting> {
+    pub(crate) fn stated(&self) -> Vec<Setting> {
         let Source { name, text, settings, own_settings, .. } = &self.source;
         let Ok(Current { name, bytes, settings, .. }) = Current::new(name, text.as_bytes(), settings) else {
             return Vec::new();
@@ -309,7 +312,7 @@ impl Model {
 }
 
 /// Whether two designs describe the same system and study.
-pub(super) fn is_same(one: &Design, other: &Design) -> bool {
+pub(crate) fn is_same(one: &Design, other: &Design) -> bool {
     scenario_digest(&one.scenario) == scenario_digest(&other.scenario)
 }
 
@@ -357,7 +360,7 @@ impl fmt::Debug for Model {
 }
 
 /// The settings that a report names. It states its own seed and samples, which a work directory can extend.
-pub(super) fn reported_settings(settings: &[Setting]) -> Vec<Setting> {
+pub(crate) fn reported_settings(settings: &[Setting]) -> Vec<Setting> {
     const OF_SAMPLING: [&str; 4] =
         ["study.seed", "study.year.trials", "study.year.precision", "study.incidents.trials"];
     settings.iter().filter(|setting| !OF_SAMPLING.contains(&&*setting.path)).cloned().collect()

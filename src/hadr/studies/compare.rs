@@ -16,7 +16,7 @@ use std::ops::ControlFlow::{Break, Continue};
 const FEWER_TRIALS: u32 = 250;
 
 /// `run` for a reader of the summary, who gets an `Event::FirstPart` as soon as one is ready. It needs no work directory.
-pub(super) fn run_in_parts(session: &mut Session, analysis: &Analysis, matters: f64) -> Option<Report> {
+pub(crate) fn run_in_parts(session: &mut Session, analysis: &Analysis, matters: f64) -> Option<Report> {
     match analysis {
         Analysis::Run if session.entries.len() > 1 => {
             let baseline = session.simulate(0, Role::Complete, &asked(session, analysis, 0))?;
@@ -57,7 +57,7 @@ fn limit_variants_to_summary(baseline: &Report, request: &mut Request) {
 
 /// The report of the first design, with the comparison. After an interruption it has the finished designs, and what
 /// there is of the first.
-pub(super) fn run(session: &mut Session, analysis: &Analysis, matters: f64) -> Option<Report> {
+pub(crate) fn run(session: &mut Session, analysis: &Analysis, matters: f64) -> Option<Report> {
     run_after(None, session, analysis, matters)
 }
 
@@ -105,7 +105,7 @@ fn run_after(first: Option<Report>, session: &mut Session, analysis: &Analysis, 
 }
 
 /// Saves a shard's work. Shards start at different designs, so that few wait for the same sampling plan.
-pub(super) fn run_shard(session: &mut Session, analysis: &Analysis, shard: Shard) {
+pub(crate) fn run_shard(session: &mut Session, analysis: &Analysis, shard: Shard) {
     let shares_plan = matches!(analysis, Analysis::Sensitivity);
     if shares_plan {
         // Every shard needs the baseline's plan and trial count.

@@ -102,7 +102,7 @@ fn integer(text: &str) -> Option<(usize, &str)> {
 }
 
 /// All combinations; the last parameter changes fastest.
-pub(super) fn combinations(parameters: &[Parameter]) -> Result<Vec<Vec<Setting>>, Error> {
+pub(crate) fn combinations(parameters: &[Parameter]) -> Result<Vec<Vec<Setting>>, Error> {
     let count = parameters.iter().fold(1_usize, |count, parameter| count.saturating_mul(parameter.values.len()));
     if !(1..=MAX_COMBINATIONS).contains(&count) {
         return Err(Error::Parameters(format!("{count} combinations: choose values that give 1 to 20,000")));

@@ -1,7 +1,7 @@
 //! Results name a component's first failure mode by the component alone, but users may state that mode too.
 //! They name a site or a service by its key, but views show its title.
 
-use super::model::Model;
+use super::Model;
 use hadr_core::spelling::{folded, untitled};
 use hadr_results::Kind;
 use hadr_results::failure::failure_name::FailureName;

@@ -8,13 +8,13 @@ use hadr_results::failure::replay::ComparedDesign;
 const DESIGNS: usize = 12;
 
 /// Whether every design of a study gets a replay.
-pub(super) fn covers_all(analysis: &Analysis, designs: &Designs) -> bool {
+pub(crate) fn covers_all(analysis: &Analysis, designs: &Designs) -> bool {
     let compares = matches!(analysis, Analysis::Run | Analysis::Against(_) | Analysis::Compare(_) | Analysis::Sweep(_));
     compares && designs.entries.len() <= DESIGNS
 }
 
 /// Moves the replay of `other`, which must still have its timelines, into `first`.
-pub(super) fn add_design(first: &mut Report, title: &str, other: &mut Report) {
+pub(crate) fn add_design(first: &mut Report, title: &str, other: &mut Report) {
     let Some(other_replay) = other.replay.take() else { return };
     let Some(replay) = first.replay.as_mut() else { return };
     let captions = hadr_view::replay::captions(other, &other_replay.recording);

@@ -5,9 +5,9 @@
 
 use super::search::{built, deciding_case, is_reliable};
 use super::simulator::{Simulator, Times};
-use crate::facade::event::Event;
-use crate::facade::model::Model;
 use crate::fix::{Plan, Remedy, estate};
+use crate::model::Model;
+use crate::studies::event::Event;
 use hadr_core::ordering::SharedSort;
 use hadr_results::estate::{Application, applications};
 use hadr_results::failure::failure_name::FailureName;

@@ -1,7 +1,7 @@
 //! Checks the question of a capacity study, and gives it the designs that it asks for.
 
 use super::analysis::first_error;
-use super::model::{Model, reported_settings};
+use crate::model::{Model, reported_settings};
 use hadr_core::phrase::{plural, quote};
 use hadr_core::spelling::same_name;
 use hadr_core::value::Growth;
@@ -16,7 +16,7 @@ const MAX_FACTOR: f64 = 1_000.0;
 /// Random trials of each failure of the proposed design; verdicts draw more.
 const TRIALS: u32 = 50;
 
-pub(super) fn run(
+pub(crate) fn run(
     model: &Model,
     growth: Option<f64>,
     years: u32,

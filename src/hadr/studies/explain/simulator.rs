@@ -1,14 +1,14 @@
 //! The runs that an explanation needs: full ones, and cheap probes of one objective.
 
-use crate::facade::event::Event;
-use crate::facade::{best_case, shared_objectives};
+use crate::studies::event::Event;
+use crate::studies::{best_case, shared_objectives};
 use hadr_results::{Report, Verdict};
 use hadr_scenario::model::Objective;
 use hadr_scenario::{Design, Scenario};
 use hadr_study::{Asked, Progress, Runner};
 use std::sync::atomic::{AtomicBool, Ordering};
 
-pub(in crate::facade) struct Simulator<'a> {
+pub(crate) struct Simulator<'a> {
     pub asked: Asked,
     /// Whether a design of the model is judged on outages of sites, so that all are.
     pub covers_sites: bool,

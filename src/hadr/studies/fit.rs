@@ -1,6 +1,6 @@
 //! Fits a model to incident logs, and simulates it before and after.
 
-use super::model::Model;
+use crate::model::Model;
 use hadr_core::checkpoint::digest_of;
 use hadr_core::phrase::quote;
 use hadr_input::fit::{self, FitOptions, History, OUTAGE};
@@ -23,7 +23,7 @@ pub struct Fitted {
 }
 
 /// `simulate` also takes whether only the annual estimate is needed.
-pub(super) fn fit(
+pub(crate) fn fit(
     model: &Model,
     logs: &[(&str, &[u8])],
     options: &FitOptions,

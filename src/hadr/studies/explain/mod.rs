@@ -7,10 +7,10 @@ mod search;
 mod side_effects;
 mod simulator;
 
-pub(super) use simulator::Simulator;
+pub(crate) use simulator::Simulator;
 
 use super::event::Event;
-use super::model::{Model, reported_settings};
+use crate::model::{Model, reported_settings};
 use fixes::Fixer;
 use hadr_core::phrase::{instead, one_line};
 use hadr_core::spelling::{folded, untitled};
@@ -61,7 +61,7 @@ impl Inquiry {
 
     /// Only the candidates for those fixes, with mean times. No full run confirms them, or gives reasons.
     #[cfg(feature = "charts")]
-    pub(super) fn only_estate_candidates(self) -> Self {
+    pub(crate) fn only_estate_candidates(self) -> Self {
         Self { is_preliminary: true, ..self.only_estate_fixes() }
     }
 
@@ -124,7 +124,7 @@ impl Inquiry {
     }
 }
 
-pub(super) fn run(model: &Model, inquiry: &Inquiry, simulator: &Simulator) -> Result<Explanation, Error> {
+pub(crate) fn run(model: &Model, inquiry: &Inquiry, simulator: &Simulator) -> Result<Explanation, Error> {
     let scenario = &model.design().scenario;
     let goals = Goal::all(scenario, &System::new(scenario));
     let known: Vec<&str> = goals.iter().map(|goal| goal.name).collect();
