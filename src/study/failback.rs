@@ -5,11 +5,10 @@
 
 use crate::annual::Baseline;
 use crate::execution::context::Context;
-use crate::execution::plan::Asked;
 use crate::goal::Goal;
 use crate::impact;
-use crate::runner::{First, Runner};
 use crate::structure::independence::Influence;
+use crate::year::{self, Planning};
 use hadr_core::checkpoint::Unit;
 use hadr_core::event::Subject;
 use hadr_core::ordering::SharedSort;
@@ -22,6 +21,7 @@ use hadr_results::{Metric, Report, Row, SamplingSummary};
 use hadr_scenario::model::{Failback, Service, Writers};
 use hadr_scenario::query::find::{site, spots};
 use hadr_scenario::{Scenario, without_place};
+use hadr_sim::system::shortcuts::Shortcuts;
 use hadr_sim::system::{self, Command, Condition, RunbookSpec, System};
 
 /// A failback is reported if it saves a user group this share of its downtime, and so many seconds a year.
@@ -39,98 +39,86 @@ const NEGLIGIBLE_SHARE: f64 = 0.05;
 /// The factor on an imprecise interval, which can be too narrow, before it may show that a figure is negligible.
 const WIDE_MARGIN: f64 = 3.0;
 
-impl Runner<'_> {
-    /// Adds the finding to a report that has its annual estimate, and records it for a recommendation.
-    pub(crate) fn weigh_failback(
-        &self,
-        context: &Context,
-        scenario: &Scenario,
-        asked: &Asked,
-        annual: &Baseline,
-        report: &mut Report,
-    ) {
-        // Of a design that is only compared, no finding is shown, so it matters only where downtime can decide.
-        let can_decide = scenario.has_annual_objectives() || expected_cost(report).is_some();
-        let thresholds: Vec<Threshold> = totals(report).filter_map(Threshold::of).collect();
-        if (asked.verdicts_only && !can_decide) || thresholds.is_empty() || context.is_stopped() {
-            return;
-        }
-        let services = staying_away(scenario);
-        if annual.trials() < MIN_COMPARED_TRIALS
-            || services.is_empty()
-            || !can_matter_to_users(&services, scenario, context.system)
-        {
-            return;
-        }
-
-        let compute = |_: &Context| {
-            let with_failback = self.estimate_with_failback(scenario, &services, report, &thresholds, asked, annual)?;
-            compare(report, &with_failback, &services)
-        };
-        // Shards that divide the trials of a design have no estimate of it, so the merge does this work.
-        let is_saved = context.checkpoint.is_some_and(|checkpoint| checkpoint.store.striped.is_none());
-        let missing = if is_saved {
-            context.saved(&Unit { name: "failback".into(), number: Some(0), basis: "" }, compute).flatten()
-        } else {
-            context.reused(Some("failback".into()), || compute(context))
-        };
-        let Some(missing) = missing else { return };
-
-        let subject = Subject::users(&missing.groups[0].users);
-        let path = format!("services.{}.failover", missing.services[0]);
-        report.add_finding(WeaknessKind::MissingFailback(missing.clone()).of(subject, path), None);
-        for group in &missing.groups {
-            let count = report.repeated.user_groups(&group.users);
-            if count > 1 {
-                report.standing.equal_users.insert(group.users.clone(), count);
-            }
-        }
-        report.standing.missing_failback = Some(missing);
+/// Adds the finding to a report that has its annual estimate, and records it for a recommendation.
+pub(crate) fn weigh(context: &Context, scenario: &Scenario, annual: &Baseline, report: &mut Report) {
+    // Of a design that is only compared, no finding is shown, so it matters only where downtime can decide.
+    let can_decide = scenario.has_annual_objectives() || expected_cost(report).is_some();
+    let thresholds: Vec<Threshold> = totals(report).filter_map(Threshold::of).collect();
+    if (!context.plan.is_whole() && !can_decide) || thresholds.is_empty() || context.is_stopped() {
+        return;
+    }
+    let services = staying_away(scenario);
+    if annual.trials() < MIN_COMPARED_TRIALS
+        || services.is_empty()
+        || !can_matter_to_users(&services, scenario, context.system)
+    {
+        return;
     }
 
-    /// A report with only the annual estimate; none if that was stopped. It has the sampling plan of `annual`, the
-    /// estimate in `first`, and ends as soon as it is clear whether a user group gets below its threshold.
-    fn estimate_with_failback(
-        &self,
-        scenario: &Scenario,
-        services: &[&str],
-        first: &Report,
-        thresholds: &[Threshold],
-        asked: &Asked,
-        annual: &Baseline,
-    ) -> Option<Report> {
-        let mut changed = scenario.clone();
-        for &name in services {
-            changed.services.get_mut(name)?.failover.as_mut()?.failback = Failback::Immediate;
-        }
-        let year = &mut changed.study.year;
-        year.trials = year.trials.filter(|&trials| trials <= FEWEST_TRIALS);
-        year.precision.0 = year.precision.0.max(PRECISION);
+    let compute = |_: &Context| {
+        let with_failback = estimate_with_failback(context, scenario, &services, report, &thresholds, annual)?;
+        compare(report, &with_failback, &services)
+    };
+    // Shards that divide the trials of a design have no estimate of it, so the merge does this work.
+    let is_saved = context.checkpoint.is_some_and(|checkpoint| checkpoint.store.striped.is_none());
+    let missing = if is_saved {
+        context.saved(&Unit { name: "failback".into(), number: Some(0), basis: "" }, compute).flatten()
+    } else {
+        context.reused(Some("failback".into()), || compute(context))
+    };
+    let Some(missing) = missing else { return };
 
-        let system = self.shortcuts.compile(&changed);
-        let goals = Goal::all(&changed, &system);
-        let baseline = Some(First { annual: Some(annual.for_failback()), failures: None });
-        let runner = Runner { checkpoint: None, baseline, ..self.quiet() };
-        let first_trials = annual.trials();
-        let is_answered = |estimates: &Estimates, summary: &SamplingSummary, simulated: &System| {
-            let mut so_far = impact::empty(&changed, &system);
-            add_rows(estimates, simulated, &mut so_far);
-            if thresholds.iter().all(|threshold| threshold.is_out_of_reach(&so_far)) {
-                return true;
-            }
-            let Some(precision) = summary.precision else { return false };
-            let has_rough_figures = precision <= ROUGH_PRECISION || has_figures_for_advice(first, &so_far);
-            // Beyond the trials of the first estimate, further ones gain little, since its error remains.
-            has_rough_figures
-                && (estimates.trials >= first_trials
-                    || thresholds.iter().any(|threshold| threshold.is_clearly_passed(&so_far)))
-        };
-        let context = Context { is_answered: Some(&is_answered), ..runner.context(&changed, &system, &goals, asked) };
-        let mut report = impact::empty(&changed, &system);
-        runner.estimate_year(&context, &changed, &mut report);
-        let is_settled = context.unsettled.lock().is_ok_and(|unsettled| unsettled.is_empty());
-        (is_settled && !context.is_stopped()).then_some(report)
+    let subject = Subject::users(&missing.groups[0].users);
+    let path = format!("services.{}.failover", missing.services[0]);
+    report.add_finding(WeaknessKind::MissingFailback(missing.clone()).of(subject, path), None);
+    for group in &missing.groups {
+        let count = report.repeated.user_groups(&group.users);
+        if count > 1 {
+            report.standing.equal_users.insert(group.users.clone(), count);
+        }
     }
+    report.standing.missing_failback = Some(missing);
+}
+
+/// A report with only the annual estimate; none if that was stopped. It has the sampling plan of `annual`, the
+/// estimate in `first`, and ends as soon as it is clear whether a user group gets below its threshold.
+fn estimate_with_failback(
+    context: &Context,
+    scenario: &Scenario,
+    services: &[&str],
+    first: &Report,
+    thresholds: &[Threshold],
+    annual: &Baseline,
+) -> Option<Report> {
+    let mut changed = scenario.clone();
+    for &name in services {
+        changed.services.get_mut(name)?.failover.as_mut()?.failback = Failback::Immediate;
+    }
+    let year = &mut changed.study.year;
+    year.trials = year.trials.filter(|&trials| trials <= FEWEST_TRIALS);
+    year.precision.0 = year.precision.0.max(PRECISION);
+
+    let system = Shortcuts::of(context.system).compile(&changed);
+    let goals = Goal::all(&changed, &system);
+    let first_trials = annual.trials();
+    let is_answered = |estimates: &Estimates, summary: &SamplingSummary, simulated: &System| {
+        let mut so_far = impact::empty(&changed, &system);
+        add_rows(estimates, simulated, &mut so_far);
+        if thresholds.iter().all(|threshold| threshold.is_out_of_reach(&so_far)) {
+            return true;
+        }
+        let Some(precision) = summary.precision else { return false };
+        let has_rough_figures = precision <= ROUGH_PRECISION || has_figures_for_advice(first, &so_far);
+        // Beyond the trials of the first estimate, further ones gain little, since its error remains.
+        has_rough_figures
+            && (estimates.trials >= first_trials
+                || thresholds.iter().any(|threshold| threshold.is_clearly_passed(&so_far)))
+    };
+    let context = Context { is_answered: Some(&is_answered), ..context.for_design(&system, &goals) };
+    let mut report = impact::empty(&changed, &system);
+    year::estimate(&context, &changed, Planning::like(Some(&annual.for_failback())), &mut report);
+    let is_settled = context.unsettled.lock().is_ok_and(|unsettled| unsettled.is_empty());
+    (is_settled && !context.is_stopped()).then_some(report)
 }
 
 /// The unavailability that a failback must take a user group below, to be reported.

@@ -1,26 +1,11 @@
-//! A design that competes with others is also judged by their objectives, and on its uncovered pools.
+//! A design that competes with others is also judged on the pools that its objectives do not cover.
 
-use crate::Runner;
-use crate::execution::plan::Asked;
 use crate::goal::Goal;
 use hadr_core::sorted::SortedSet;
 use hadr_results::failure::overload::FULL;
 use hadr_results::{Report, Row, Scorecard};
-use hadr_scenario::{Design, Scenario};
+use hadr_scenario::Scenario;
 use hadr_sim::system::System;
-
-impl Runner<'_> {
-    /// Simulates a design that has been run before, for the verdicts of the objectives that it has now.
-    pub fn judge_again(&self, design: &Design, asked: &Asked) -> Report {
-        let mut runner = self.quiet();
-        runner.request.needs_service_figures = self.request.needs_service_figures;
-        runner.skips_year |= !design.scenario.has_annual_objectives();
-        if let Some(checkpoint) = &mut runner.checkpoint {
-            checkpoint.alternative += 1 + design.guesses.len();
-        }
-        runner.run(design, &asked.for_verdicts())
-    }
-}
 
 /// The highest utilization above capacity of any pool that no objective covers. `report` is that of the scenario.
 pub fn unjudged_overload(scenario: &Scenario, report: &Report) -> Option<Row> {

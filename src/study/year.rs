@@ -3,67 +3,79 @@
 use crate::annual::{self, Annual, Baseline};
 use crate::execution::context::Context;
 use crate::goal::Goal;
-use crate::runner::Runner;
 use crate::{conditions, impact};
 use hadr_record::annual::{Estimates, LossMeasures};
 use hadr_results::{Held, OmittedCause, Report};
 use hadr_scenario::Scenario;
+use hadr_sim::system::shortcuts::Shortcuts;
 
-impl Runner<'_> {
-    /// Returns its sampling plan. Of equal sites that cannot affect each other, it simulates only a sample.
-    pub(crate) fn estimate_year(
-        &self,
-        context: &Context,
-        scenario: &Scenario,
-        report: &mut Report,
-    ) -> Option<Baseline> {
-        let Some(sample) = context.system.repeats.sites.sample(scenario) else {
-            return self.simulate_years(context, scenario, report);
-        };
-        let system = self.shortcuts.compile(&sample);
-        let goals = Goal::all(&sample, &system);
-        context.with_part(&system, &goals, |context| self.simulate_years(context, &sample, report))
+/// How an annual estimate gets its sampling plan. By default it makes its own.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Planning<'a> {
+    /// The estimate of another design, whose plan it takes.
+    pub baseline: Option<&'a Baseline>,
+    /// For the baseline of a sensitivity study: the seconds of downtime a year from which a change matters.
+    pub screening_threshold: Option<f64>,
+}
+
+impl<'a> Planning<'a> {
+    /// Takes the plan of another design's estimate, if that design has one.
+    pub fn like(baseline: Option<&'a Baseline>) -> Self {
+        Self { baseline, screening_threshold: None }
+    }
+}
+
+/// Adds the estimate, and returns its sampling plan. Of equal sites that cannot affect each other, it simulates only a
+/// sample.
+pub(crate) fn estimate(
+    context: &Context,
+    scenario: &Scenario,
+    planning: Planning,
+    report: &mut Report,
+) -> Option<Baseline> {
+    let Some(sample) = context.system.repeats.sites.sample(scenario) else {
+        return simulate(context, scenario, planning, report);
+    };
+    let system = Shortcuts::of(context.system).compile(&sample);
+    let goals = Goal::all(&sample, &system);
+    context.with_part(&system, &goals, |context| simulate(context, &sample, planning, report))
+}
+
+/// Whether the design misses an annual objective. It needs no trials of failures.
+pub(crate) fn misses_objective(context: &Context, scenario: &Scenario) -> bool {
+    if !scenario.has_annual_objectives() {
+        return false;
+    }
+    let mut report = impact::empty(scenario, context.system);
+    for goal in context.goals {
+        goal.add_verdict(goal.untested(), Vec::new(), &mut report);
+    }
+    estimate(context, scenario, Planning::default(), &mut report);
+    report.objectives.iter().any(|verdict| verdict.verdict == Held::Missed)
+}
+
+fn simulate(context: &Context, scenario: &Scenario, planning: Planning, report: &mut Report) -> Option<Baseline> {
+    let system = context.system;
+    let losses = &LossMeasures::new(scenario, system);
+    let run = || annual::run(context, &scenario.study.year, losses, planning.baseline, planning.screening_threshold);
+    let Annual { result, baseline } = context.reused(Some("year".into()), run)?;
+    let Some((estimates, summary)) = result else { return Some(baseline) };
+    if context.exceeded_limit.get().is_some() {
+        return Some(baseline);
     }
 
-    /// Whether the design misses an annual objective. It needs no trials of failures.
-    pub(crate) fn misses_annual(&self, context: &Context, scenario: &Scenario) -> bool {
-        if self.skips_year || !scenario.has_annual_objectives() {
-            return false;
-        }
-        let mut report = impact::empty(scenario, context.system);
-        for goal in context.goals {
-            goal.add_verdict(goal.untested(), Vec::new(), &mut report);
-        }
-        self.estimate_year(context, scenario, &mut report);
-        report.objectives.iter().any(|verdict| verdict.verdict == Held::Missed)
+    hadr_record::annual::add_rows(&estimates, system, report);
+    judge_annual_objectives(context, scenario, &estimates, losses, report);
+    report.sampling.push(summary);
+    report.omitted_causes = OmittedCause::all(scenario);
+
+    report.add_downtime_cost(scenario);
+    for goal in context.goals {
+        goal.add_credits(&estimates, system, report);
     }
-
-    fn simulate_years(&self, context: &Context, scenario: &Scenario, report: &mut Report) -> Option<Baseline> {
-        let system = context.system;
-        let losses = &LossMeasures::new(scenario, system);
-        let baseline = self.baseline.as_ref().and_then(|first| first.annual.as_ref());
-        let is_first_design = self.baseline.is_none();
-        let screening_threshold = if is_first_design { self.screens_inputs } else { None };
-        let run = || annual::run(context, &scenario.study.year, losses, baseline, screening_threshold);
-        let Annual { result, baseline } = context.reused(Some("year".into()), run)?;
-        let Some((estimates, summary)) = result else { return Some(baseline) };
-        if context.exceeded_limit.get().is_some() {
-            return Some(baseline);
-        }
-
-        hadr_record::annual::add_rows(&estimates, system, report);
-        judge_annual_objectives(context, scenario, &estimates, losses, report);
-        report.sampling.push(summary);
-        report.omitted_causes = OmittedCause::all(scenario);
-
-        report.add_downtime_cost(scenario);
-        for goal in context.goals {
-            goal.add_credits(&estimates, system, report);
-        }
-        report.standing.endless_outage = annual::endless::outage(&estimates, context.goals, scenario, system);
-        hadr_record::annual::add_risks(&estimates.losses, losses, system, report);
-        Some(baseline)
-    }
+    report.standing.endless_outage = annual::endless::outage(&estimates, context.goals, scenario, system);
+    hadr_record::annual::add_risks(&estimates.losses, losses, system, report);
+    Some(baseline)
 }
 
 /// Completes the verdicts of the objectives on availability and data loss, and adds their notes, reasons and rows.

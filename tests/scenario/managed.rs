@@ -1,8 +1,7 @@
 //! A managed service as it is sold: `sla`, `instances` and `failover` together.
 
-use crate::support::{MustReplace, assert_says, baseline, figure, run, run_with, try_read};
+use crate::support::{MustReplace, RunOptions, assert_says, baseline, figure, run, run_with, try_read};
 use hadr::results::Metric;
-use hadr_study::Asked;
 
 const SOLD: &str = "hadr: 1
 places: {azure: {zones: 3, failures: {}}}
@@ -53,7 +52,7 @@ fn an_objective_that_names_the_service_covers_its_outage() {
 #[ignore = "slow: run with --include-ignored"]
 fn the_failovers_add_to_the_sla() {
     let design = baseline(&format!("{SOLD}study: {{year: {{trials: 4000, sampling: plain}}}}"));
-    let report = run(&design, &Asked { trials: Some(0), ..Asked::default() });
+    let report = run(&design, &RunOptions { trials: Some(0), ..RunOptions::default() });
     let minutes = figure(&report, "year", "customers", Metric::Unavailability) * 525_960.0;
     // 17,500 outages of exponential length give a standard error of 1.1%.
     assert!((minutes / 26.7 - 1.0).abs() < 0.04, "{minutes} min");
@@ -64,7 +63,8 @@ fn results_name_only_the_service_itself() {
     for text in [SOLD.into(), TWO_REGIONS.into(), with_copy()] {
         let objectives = "objectives: {back: {rto: 10 s}, up: {availability: 99.9999%}}";
         let design = baseline(&format!("{text}{objectives}\nstudy: {{year: {{trials: 20}}}}"));
-        let json = hadr::view::json(&run(&design, &Asked { trials: Some(2), threads: 1, ..Asked::default() }));
+        let json =
+            hadr::view::json(&run(&design, &RunOptions { trials: Some(2), threads: 1, ..RunOptions::default() }));
         let internal = json.find(" as a whole").map(|at| String::from_utf8_lossy(&json.as_bytes()[at - 200..at + 50]));
         assert_eq!(internal, None);
         assert!(json.contains("one SLA for all instances"));

@@ -1,10 +1,11 @@
 //! `failover.takes` is the whole time of a failover, whatever its product and its other settings.
 
-use crate::support::{assert_says, baseline, figure, read, run_failures, run_mean_times, run_with, try_read};
+use crate::support::{
+    RunOptions, assert_says, baseline, figure, read, run_failures, run_mean_times, run_with, try_read,
+};
 use hadr::Report;
 use hadr::results::Metric;
 use hadr_scenario::products;
-use hadr_study::Asked;
 
 const PAIR: &str = "hadr: 1
 users: {staff: {count: 100, enter: sql}}
@@ -57,7 +58,7 @@ fn every_automatic_product_keeps_the_total() {
 #[test]
 fn an_rto_of_the_total_holds_in_random_trials() {
     let text = format!("{PAIR}objectives: {{back: {{rto: 20 s, after: primary}}}}");
-    let report = run_failures(baseline(&text), &Asked { trials: Some(100), threads: 1, ..Asked::default() });
+    let report = run_failures(baseline(&text), &RunOptions { trials: Some(100), threads: 1, ..RunOptions::default() });
     let verdict = &report.objectives[0];
     assert!(verdict.value <= 20.0 && verdict.value > 19.99, "{}", verdict.value);
 }

@@ -1,9 +1,8 @@
 //! Peaks that arise while health checks admit returning servers one after another.
 
-use crate::support::{MustReplace, assert_says, baseline, read, run_failures, run_mean_times};
+use crate::support::{MustReplace, RunOptions, assert_says, baseline, read, run_failures, run_mean_times};
 use hadr::results::{Held, Report};
 use hadr::view;
-use hadr_study::Asked;
 
 /// Without one site, 4 servers for 500 users each carry 1,600: 80 %.
 const SHOP: &str = "
@@ -17,7 +16,7 @@ objectives: {headroom: {utilization: 85%}}
 ";
 
 fn run(settings: &[&str], only: Option<&str>, trial: Option<u32>) -> Report {
-    let asked = Asked { trials: Some(20), only: only.map(String::from), trial, ..Asked::default() };
+    let asked = RunOptions { trials: Some(20), only: only.map(String::from), trial, ..RunOptions::default() };
     run_failures(read(SHOP, settings).designs.remove(0), &asked)
 }
 
@@ -132,7 +131,7 @@ services:
 users: {staff: {count: 900, enter: web}, clerks: {count: 5, enter: api}}
 incidents: {x: [{at: Tue 06:00, crash: [web/3, api/1], for: 58 min}, {at: Tue 06:59, crash: web/4, for: 3 h}]}
 objectives: {room: {utilization: 80%}}";
-    let asked = Asked { trials: Some(20), only: Some("x".into()), ..Asked::default() };
+    let asked = RunOptions { trials: Some(20), only: Some("x".into()), ..RunOptions::default() };
     let judged = |text: &str| run_failures(baseline(text), &asked).objectives[0].value;
     assert_eq!(judged(scenario), 1.125);
     assert_eq!(judged(&scenario.must_replace("06:59", "07:02")), 1.125);
@@ -190,7 +189,7 @@ incidents: {{x: {{at: Mon 11:40, crash: api/1, for: 10 min}}}}
 objectives: {{room: {{utilization: {{at_most: 100%, after: incident}}}}}}"
         )
     };
-    let asked = Asked { trials: Some(20), ..Asked::default() };
+    let asked = RunOptions { trials: Some(20), ..RunOptions::default() };
     let judged = |text: &str| run_failures(baseline(text), &asked).objectives[0].value;
     assert_eq!(judged(&scenario("start: 20 min")), 1.5);
     assert_eq!(judged(&scenario("health_check: {interval: 1 min, healthy_threshold: 20}")), 1.5);

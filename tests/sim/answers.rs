@@ -33,12 +33,12 @@
 //! `HADR_ONLY=kafka,galera cargo test --test main answers:: -- --include-ignored` selects the tables whose names
 //! contain one of these words.
 
-use crate::support::{self, catch_panic, files, is_full_size, read_text, sample_size, widened};
+use crate::support::{self, RunOptions, catch_panic, files, is_full_size, read_text, sample_size, widened};
 use hadr::results::{FULL_SERVICE, Metric, Report, Row};
 use hadr::scenario::{self, Design};
 use hadr_results::figure::amount::YEAR;
 use hadr_sim::system::System;
-use hadr_study::Asked;
+use hadr_study::{Failures, Scope, Screen, Sections, Times};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -106,7 +106,7 @@ fn a_misspelled_name_does_not_match_none() {
 fn during_sql_outage(subject: &str, metric: &str) -> Found {
     let (mut designs, _) = read(Path::new("tests/fixtures/answers/tolerate.txt"));
     skip_annual_estimate(&mut designs);
-    let (report, system) = simulate(&designs, "", &Asked { trial: Some(1), ..Asked::default() });
+    let (report, system) = simulate(&designs, "", &RunOptions { trial: Some(1), ..RunOptions::default() });
     find(&report, &system, "sql is lost for an hour", subject, metric)
 }
 
@@ -172,7 +172,8 @@ fn mismatches(path: &Path, sampled: bool) -> Vec<String> {
     let (mut designs, table) = read(path);
     // Verdicts use the scenario's number of random trials. The figures of a failure come from its mean-time trial.
     let has_case = |word| table.lines().any(|line| line.starts_with(word));
-    let options = Asked { trials: (!sampled || !has_case("objective")).then_some(sampled.into()), ..Asked::default() };
+    let options =
+        RunOptions { trials: (!sampled || !has_case("objective")).then_some(sampled.into()), ..RunOptions::default() };
     let has_annual_verdict =
         has_case("objective") && designs.iter().any(|design| design.scenario.has_annual_objectives());
     if !sampled || !(has_case("year") || has_case("month") || has_annual_verdict) {
@@ -228,9 +229,13 @@ fn columns<const COUNT: usize>(line: &str) -> Option<[&str; COUNT]> {
     columns.collect::<Vec<_>>().try_into().ok()
 }
 
-fn simulate(designs: &[Design], variant: &str, options: &Asked) -> (Report, System) {
-    let design = designs.iter().find(|design| design.name == variant).expect("the variant exists");
+fn simulate(designs: &[Design], variant: &str, options: &RunOptions) -> (Report, System) {
+    let design = variant_named(designs, variant);
     (support::run(design, options), System::new(&design.scenario))
+}
+
+fn variant_named<'a>(designs: &'a [Design], name: &str) -> &'a Design {
+    designs.iter().find(|design| design.name == name).expect("the variant exists")
 }
 
 #[derive(Debug)]
@@ -294,9 +299,11 @@ fn samples(table: &Path) -> Vec<Sample> {
             let (case, variant) = case.split_once(" / ").unwrap_or((case, ""));
             let (report, system) = reports.entry((case, variant)).or_insert_with(|| {
                 // The figures need neither the other failures, nor a replay or the topology.
-                let only = Some(case.into());
-                let options = Asked { trial: Some(trial), threads: 1, only, verdicts_only: true, ..Asked::default() };
-                simulate(&designs, variant, &options)
+                let design = variant_named(&designs, variant);
+                let scope = Scope { failures: Failures::Only(case.into()), ..Scope::default() };
+                let judge = RunOptions { trial: Some(trial), threads: 1, ..RunOptions::default() }.judge();
+                let screening = judge.screen(design, &scope, Sections::VERDICTS, &Screen::new(Times::Random));
+                (screening.into_report(), System::new(&design.scenario))
             });
             let value = match find(report, system, case, subject, metric) {
                 Found::Number(value) => value,

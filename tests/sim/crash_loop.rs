@@ -1,12 +1,11 @@
 //! Skipping the cycles of a crash loop gives the figures of stepping through them.
 
-use crate::support::{assert_says, baseline, model, run_failures, study_mean_times};
+use crate::support::{RunOptions, assert_says, baseline, model, run_failures, study_mean_times};
 use hadr::results::Metric;
 use hadr::{Study, view};
 use hadr_sim::engine::RandomSource;
 use hadr_sim::system::{Component, System};
 use hadr_sim::{Injection, Observer, Trial, TrialSetup};
-use hadr_study::Asked;
 use std::sync::atomic::AtomicBool;
 
 /// In seconds.
@@ -153,8 +152,10 @@ fn a_crash_that_a_restart_has_ended_is_not_repaired_again() {
         services: {api: {instances: 2, capacity_each: 60 users, overload: crash, restart: 2 min, mttr: 1 h}}
         users: {staff: {count: 100, enter: api}}
         incidents: {twice: [{crash: api/1, for: 1 min}, {at: 30 min, crash: api/2, for: 5 h}]}";
-    let report =
-        run_failures(baseline(text), &Asked { trials: Some(0), only: Some("twice".into()), ..Asked::default() });
+    let report = run_failures(
+        baseline(text),
+        &RunOptions { trials: Some(0), only: Some("twice".into()), ..RunOptions::default() },
+    );
     let timeline = report.timelines.iter().find(|timeline| timeline.when == "twice").unwrap();
     let at = |words: &str| timeline.moments.iter().find(|(_, text)| text == words).unwrap().0;
     assert_eq!(at("api/2 is back") - at("api/2 fails"), 5.0 * 3600.0);

@@ -1,9 +1,8 @@
 //! A person takes a server that fails requests out of service, once they know of it.
 
-use crate::support::{assert_omits, assert_says, figure, read, run_failures, run_mean_times};
+use crate::support::{RunOptions, assert_omits, assert_says, figure, read, run_failures, run_mean_times};
 use hadr::results::{Held, Metric, Report};
 use hadr_results::effect::summarize_failures;
-use hadr_study::Asked;
 
 const PAIR: &str = "
 hadr: 1
@@ -56,7 +55,7 @@ fn a_varying_demand_brings_no_earlier_report() {
         "users.visitors.demand={base: 50%, periods: [01:00-04:00, 07:00-10:00, 13:00-16:00, 19:00-22:00]}",
         "objectives={back: {rto: 9 h}}",
     ];
-    let verdict = run_failures(read(PAIR, &settings).designs.remove(0), &Asked::default()).objectives.remove(0);
+    let verdict = run_failures(read(PAIR, &settings).designs.remove(0), &RunOptions::default()).objectives.remove(0);
     assert_eq!(verdict.verdict, Held::Missed);
     assert!((10.5..13.5).contains(&(verdict.value / 3600.0)), "{}", verdict.value);
 }

@@ -1,9 +1,8 @@
 //! A health check is shallow or deep.
 
 use crate::support::Tolerance::Absolute;
-use crate::support::{assert_near, assert_omits, assert_says, figure, read, run_failures, run_with};
+use crate::support::{RunOptions, assert_near, assert_omits, assert_says, figure, read, run_failures, run_with};
 use hadr::results::{Held, Metric};
-use hadr_study::Asked;
 
 /// The instances are checked in 5 s, and the entries in 10 s.
 const SITES: &str = "
@@ -143,7 +142,7 @@ users:
   others: {like: staff, enter: web@west, fallback: web@east}
 objectives: {room: {utilization: {at_most: 51%, after: db}}}
 ";
-    let report = run_failures(read(text, &[]).designs.remove(0), &Asked::default());
+    let report = run_failures(read(text, &[]).designs.remove(0), &RunOptions::default());
     assert_eq!(report.objectives[0].verdict, Held::Met);
     assert_eq!(report.objectives[0].failures[0].violations, 0);
 }

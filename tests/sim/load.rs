@@ -1,9 +1,8 @@
 //! Load redistribution, overload and outages in stages, as they are reported.
 
-use crate::support::{MustReplace, assert_omits, assert_says, figure, read, read_text, run_failures};
+use crate::support::{MustReplace, RunOptions, assert_omits, assert_says, figure, read, read_text, run_failures};
 use hadr::results::{Comparison, Held, Judged, LoadStages, Metric, Redistribution, Report};
 use hadr::view;
-use hadr_study::Asked;
 
 /// The standby site has two servers for 400 users each, and takes all 1,200.
 const STANDBY: &str = "
@@ -16,7 +15,7 @@ users:
 ";
 
 fn run(text: &str, settings: &[&str]) -> Report {
-    run_failures(read(text, settings).designs.remove(0), &Asked { trials: Some(1), ..Asked::default() })
+    run_failures(read(text, settings).designs.remove(0), &RunOptions { trials: Some(1), ..RunOptions::default() })
 }
 
 fn shipped(name: &str) -> Report {

@@ -1,12 +1,11 @@
 //! Service-wide `outages`, and the outage duration of a service with an `sla`, against closed forms.
 
 use crate::support::{
-    Says, assert_no_note, assert_says, baseline, max_half_widths, read, run, run_mean_times, try_read,
+    RunOptions, Says, assert_no_note, assert_says, baseline, max_half_widths, read, run, run_mean_times, try_read,
 };
 use hadr::results::{Metric, Report, Row};
 use hadr::view;
 use hadr_results::objective::note::Note;
-use hadr_study::Asked;
 
 /// Down for 2 h in 200 h.
 const OUTAGES: &str = "outages: {history: {mtbf: 198 h, mttr: 2 h}}";
@@ -19,7 +18,7 @@ fn scenario(services: &str) -> String {
 
 fn year(text: &str) -> Report {
     let text = format!("{text}study: {{year: {{trials: 20, horizon: 2 years, sampling: plain}}}}");
-    run(&baseline(&text), &Asked { trials: Some(0), threads: 1, ..Asked::default() })
+    run(&baseline(&text), &RunOptions { trials: Some(0), threads: 1, ..RunOptions::default() })
 }
 
 fn annual(report: &Report, metric: Metric) -> &Row {

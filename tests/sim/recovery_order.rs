@@ -1,8 +1,8 @@
 //! An operator's work on a service begins once the services that it needs are back, however each is recovered.
 
 use crate::support::Tolerance::Absolute;
-use crate::support::{MustReplace, NEVER, assert_near, baseline, run_mean_times};
-use hadr_study::{Asked, Runner};
+use crate::support::{MustReplace, RunOptions, assert_near, baseline, run_mean_times};
+use hadr_study::{Failures, Scope, Sections};
 
 const MINUTE: f64 = 60.0;
 const HOUR: f64 = 3600.0;
@@ -96,11 +96,10 @@ fn remaining(db: Recovery, relation: &str, base: Recovery) -> f64 {
 
 /// The recovery times of `db` and of `base`, in seconds.
 fn recovery_times(text: &str) -> (f64, f64) {
-    let mut runner = Runner::new(&NEVER);
-    runner.skips_year = true;
     // Only the verdicts are read, and they cover few of the failures.
-    runner.request.is_covered_only = true;
-    let report = runner.run(&baseline(text), &Asked { trials: Some(0), threads: 1, ..Asked::default() });
+    let scope = Scope::of_failures(Failures::Covered);
+    let judge = RunOptions { trials: Some(0), threads: 1, ..RunOptions::default() }.judge();
+    let report = judge.judge(&baseline(text), &scope, Sections::VERDICTS).into_report();
     let value = |name: &str| report.objectives.iter().find(|verdict| verdict.name == name).expect("a verdict").value;
     (value("back"), value("base back"))
 }

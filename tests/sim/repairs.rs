@@ -1,10 +1,9 @@
 //! A failure that ends without its crew leaves no repair behind: nobody works on it, and it ends no later failure.
 
-use crate::support::{NEVER, assert_omits, assert_says, read, run_failures, run_mean_times};
+use crate::support::{NEVER, RunOptions, assert_omits, assert_says, read, run_failures, run_mean_times};
 use hadr::view;
 use hadr_sim::system::{Command, Component, Instance, System};
 use hadr_sim::{Injection, Observer, Trial, TrialSetup};
-use hadr_study::Asked;
 use hadr_study::failures::incident;
 
 const HOUR: f64 = 3600.0;
@@ -160,7 +159,7 @@ fn no_verdict_rests_on_a_cancelled_repair() {
         "{SCENARIO}incidents: {{it: [{{at: 0 h, crash: db/1}}, {FIRE}]}}\nobjectives: {{back: {{rto: 2 h, after: it}}}}"
     );
     let design = read(&text, &["guessed=[services.db.failures.board.mttr]"]).designs.remove(0);
-    let text = view::full(&run_failures(design, &Asked::default()), false);
+    let text = view::full(&run_failures(design, &RunOptions::default()), false);
     assert_says(&text, &["PASS back"]);
     assert_omits(&text, &["may rest on"]);
 }

@@ -1,9 +1,8 @@
 //! Restores that fail or wait, in random trials and in the annual estimate, and what is assumed of a guest's storage.
 //! `tests/fixtures/answers` has the figures with mean times.
 
-use crate::support::{self, MustReplace, read, run, run_failures, run_mean_times, sample_size, widened};
+use crate::support::{self, MustReplace, RunOptions, read, run, run_failures, run_mean_times, sample_size, widened};
 use hadr::results::{Held, Metric, Scorecard};
-use hadr_study::Asked;
 
 const HOUR: f64 = 3_600.0;
 const YEAR: f64 = 8_760.0 * HOUR;
@@ -23,7 +22,7 @@ people: {on-call: {notice: 0 s, decide: 0 s}}
 
 fn verdict(text: &str, settings: &[&str]) -> Held {
     let design = support::read(text, settings).designs.remove(0);
-    run_failures(design, &Asked::default()).objectives[0].verdict
+    run_failures(design, &RunOptions::default()).objectives[0].verdict
 }
 
 /// One failed restore loses 34 h, and two lose 58 h.
@@ -60,7 +59,7 @@ fn failed_restores_match_their_closed_forms_in_the_annual_estimate_sampled() {
         let setting = format!("services.db.backups.nightly={backup}");
         let mut design = support::read(BACKED_UP, &[disk, &setting]).designs.remove(0);
         design.scenario.study.year.trials = Some(trials);
-        let report = run(&design, &Asked { trials: Some(0), ..Asked::default() });
+        let report = run(&design, &RunOptions { trials: Some(0), ..RunOptions::default() });
         let (low, high) = Scorecard::of(&report).unavailability.and_then(|row| row.interval).expect("an estimate");
         assert!(
             widened((low, high), trials, 2).contains(&exact) && high - low < max_width * exact,

@@ -1,9 +1,8 @@
 //! A maintenance aborts a backup only once in a row, if their unstated times could keep the two apart.
 
-use crate::support::{Tolerance, assert_near, figure, read, run, run_mean_times};
+use crate::support::{RunOptions, Tolerance, assert_near, figure, read, run, run_mean_times};
 use hadr::results::{Metric, Report};
 use hadr_core::seconds::{DAY, HOUR, MINUTE};
-use hadr_study::Asked;
 
 const WEEKLY: &str = "
 hadr: 1
@@ -74,7 +73,7 @@ fn the_annual_estimate_keeps_them_apart() {
     ];
     for times in [&[][..], &[NO_WINDOW], &[NO_WINDOW, STATED_START]] {
         let design = read(WEEKLY, &[&DAILY[..], &disks, times].concat()).designs.remove(0);
-        let unavailability = figure(&run(&design, &Asked::default()), "year", "clerks", Metric::Unavailability);
+        let unavailability = figure(&run(&design, &RunOptions::default()), "year", "clerks", Metric::Unavailability);
         assert_near!(unavailability, 0.014, Tolerance::Absolute(0.002), "{times:?}");
     }
 }

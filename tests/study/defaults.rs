@@ -1,13 +1,12 @@
 //! Ordinary designs that state little, with the figures and verdicts that arithmetic gives for them.
 
 use crate::support::{
-    assert_omits, assert_says, model, read, read_text, run, run_failures, run_with, study_mean_times,
+    RunOptions, assert_omits, assert_says, model, read, read_text, run, run_failures, run_with, study_mean_times,
 };
 use hadr::results::{Excluded, Held, Note, Report, Verdict};
 use hadr::view;
 use hadr_results::objective::answer::Answer;
 use hadr_scenario::edit::Source;
-use hadr_study::Asked;
 
 const MINUTE: f64 = 60.0;
 const HOUR: f64 = 3600.0;
@@ -47,7 +46,7 @@ fn an_overloaded_pool_refuses_the_excess() {
 #[test]
 fn users_without_room_count_as_down_all_year() {
     // 200 of 1,000 users fit.
-    let report = run(&read(&case("overload-always"), &["study.year.trials=2"]).designs[0], &Asked::default());
+    let report = run(&read(&case("overload-always"), &["study.year.trials=2"]).designs[0], &RunOptions::default());
     assert_figure(report.objectives.iter().find(|one| one.is_annual()).expect("an availability"), Held::Missed, 0.8);
 }
 
@@ -210,7 +209,7 @@ fn a_pass_that_another_reading_reverses_is_inconclusive() {
         "unserved-load",
         "unsized-guest",
     ] {
-        let report = run_failures(read(&case(name), &[]).designs.remove(0), &Asked::default());
+        let report = run_failures(read(&case(name), &[]).designs.remove(0), &RunOptions::default());
         assert!(report.objectives[0].open_questions().next().is_some(), "{name}: {:?}", report.objectives[0]);
     }
 }

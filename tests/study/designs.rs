@@ -1,13 +1,12 @@
 //! Comparisons of designs, which are simulated with common random numbers.
 
-use crate::support::{baseline, designs, run, widened};
+use crate::support::{RunOptions, baseline, designs, run, widened};
 use hadr::results::{Comparison, Judged, Metric, Report};
 use hadr::scenario::Design;
 use hadr::view;
-use hadr_study::Asked;
 
 fn compare(designs: &[Design]) -> (Vec<(String, Report)>, Comparison) {
-    let options = Asked { trials: Some(10), ..Asked::default() };
+    let options = RunOptions { trials: Some(10), ..RunOptions::default() };
     let reports: Vec<_> = designs.iter().map(|design| (design.name.clone(), run(design, &options))).collect();
     let comparison = Comparison::new(&reports, 60.0);
     (reports, comparison)

@@ -1,9 +1,8 @@
 //! What reports say about disasters. `tests/fixtures/answers` has the figures of single destructions.
 
-use crate::support::{MustReplace, Tolerance, designs, run, sample_size, widened};
+use crate::support::{MustReplace, RunOptions, Tolerance, designs, run, sample_size, widened};
 use hadr::results::{Comparison, Held, Judged, Metric, Report, Scorecard};
 use hadr::view;
-use hadr_study::Asked;
 
 const ROUNDING: Tolerance = Tolerance::Absolute(1e-3);
 
@@ -33,7 +32,7 @@ const ERP_DATA_LOSS: [f64; 5] = [120.005, 12.0 * HOUR, ALL, ALL, ALL];
 fn run_all(text: &str, trials: u32, annual_trials: u32) -> Vec<(String, Report)> {
     let reports = designs(text).into_iter().map(|mut design| {
         design.scenario.study.year.trials = Some(annual_trials);
-        let report = run(&design, &Asked { trials: Some(trials), ..Asked::default() });
+        let report = run(&design, &RunOptions { trials: Some(trials), ..RunOptions::default() });
         (design.name, report)
     });
     reports.collect()

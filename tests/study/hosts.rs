@@ -2,13 +2,12 @@
 
 use crate::support::Tolerance::{Absolute, Relative};
 use crate::support::{
-    MustReplace, assert_near, assert_no_note, assert_omits, assert_says, baseline, figure, hadr, read, read_text, run,
-    run_with, try_read,
+    MustReplace, RunOptions, assert_near, assert_no_note, assert_omits, assert_says, baseline, figure, hadr, read,
+    read_text, run, run_with, try_read,
 };
 use hadr::results::{Held, Metric};
 use hadr::{Report, view};
 use hadr_results::objective::note::Note;
-use hadr_study::Asked;
 use serde_json::Value;
 
 const HOUR: f64 = 3600.0;
@@ -229,7 +228,7 @@ fn the_annual_estimate_counts_the_loss_of_a_majority_of_hosts() {
             reschedule: {noticed_after: 0 s, evict_after: 0 s, start: 0 s}
         objectives: {up: {availability: 99%}}
         study: {year: {precision: 2%}}";
-    let report = run(&baseline(text), &Asked::default());
+    let report = run(&baseline(text), &RunOptions::default());
     let down: f64 = 0.01;
     assert_near!(report.objectives[0].value, 3.0 * down.powi(2) * (1.0 - down) + down.powi(3), Relative(0.05));
 }

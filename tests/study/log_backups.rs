@@ -1,10 +1,9 @@
 //! Data loss follows the logs of a backup, and a restore copies its base and the logs since.
 
-use crate::support::{Tolerance, assert_near, assert_says, figure, read, run, run_mean_times, try_read};
+use crate::support::{RunOptions, Tolerance, assert_near, assert_says, figure, read, run, run_mean_times, try_read};
 use hadr::results::{Held, Metric, Report};
 use hadr::view;
 use hadr_core::seconds::HOUR;
-use hadr_study::Asked;
 use serde_json::Value;
 
 /// The base takes 1 h to copy, and so does each day of logs.
@@ -193,7 +192,7 @@ fn the_annual_risk_follows_the_logs() {
         "objectives.rare={write_loss: {at_most: once in 1 year, beyond: 5 min}}",
         "study.year={trials: 30, horizon: 10 years, sampling: plain}",
     ];
-    let report = run(&read(NIGHTLY, &disks).designs[0], &Asked::default());
+    let report = run(&read(NIGHTLY, &disks).designs[0], &RunOptions::default());
     assert_near!(report.objectives[2].value, 8.0, Tolerance::Relative(0.08));
 }
 

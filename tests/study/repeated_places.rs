@@ -1,14 +1,13 @@
 //! Places with a `count`: their figures by arithmetic, and against the file that writes every site out.
 
 use crate::support::{
-    MustReplace, assert_says, baseline, hadr_in, max_standard_errors, read, read_text, run, run_mean_times, temp_dir,
-    try_read, widened,
+    MustReplace, RunOptions, assert_says, baseline, hadr_in, max_standard_errors, read, read_text, run, run_mean_times,
+    temp_dir, try_read, widened,
 };
 use hadr::Report;
 use hadr::results::{Held, Metric, Row};
 use hadr::scenario::Design;
 use hadr_sim::system::System;
-use hadr_study::Asked;
 use serde_json::Value;
 
 const HOURS_PER_YEAR: f64 = 8766.0;
@@ -38,7 +37,7 @@ fn design(text: &str, settings: &[&str]) -> Design {
 }
 
 fn study(text: &str, settings: &[&str]) -> Report {
-    run(&design(text, settings), &Asked { trials: Some(0), threads: 1, ..Asked::default() })
+    run(&design(text, settings), &RunOptions { trials: Some(0), threads: 1, ..RunOptions::default() })
 }
 
 /// The annual downtime of each reported user group.

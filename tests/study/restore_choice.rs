@@ -1,9 +1,10 @@
 //! A restore takes the copy whose expected duration plus data loss is least, and every figure follows that choice.
 
-use crate::support::{MustReplace, Tolerance, assert_near, assert_says, read, run_failures, run_mean_times, try_read};
+use crate::support::{
+    MustReplace, RunOptions, Tolerance, assert_near, assert_says, read, run_failures, run_mean_times, try_read,
+};
 use hadr::results::{Held, Metric, Report, Verdict};
 use hadr::view;
-use hadr_study::Asked;
 
 const TOLERANCE_HOURS: Tolerance = Tolerance::Absolute(0.002);
 
@@ -43,7 +44,7 @@ fn with_fresh_cloud<'a>(settings: &[&'a str]) -> Vec<&'a str> {
 
 #[test]
 fn an_hour_of_writes_is_not_worth_39_hours_of_downtime() {
-    let report = run_failures(read(DISK_AND_CLOUD, &[]).designs.remove(0), &Asked::default());
+    let report = run_failures(read(DISK_AND_CLOUD, &[]).designs.remove(0), &RunOptions::default());
     assert_near!(hours(&report, "back"), 1.25, TOLERANCE_HOURS);
     assert_near!(hours(&report, "kept"), 1.0 + 1.0, TOLERANCE_HOURS);
     let note = report.objectives[0].note.as_deref().expect("a note");
@@ -126,7 +127,7 @@ fn each_age_of_the_disk_backup_gives_the_loss_of_the_cheaper_source() {
 #[test]
 fn an_rpo_that_only_the_choice_misses_names_the_key() {
     let design = read(DISK_AND_CLOUD, &FRESH_CLOUD).designs.remove(0);
-    let missed = run_failures(design, &Asked::default());
+    let missed = run_failures(design, &RunOptions::default());
     assert_eq!(missed.objectives[1].verdict, Held::Missed);
     assert_says(
         &view::json(&missed),
@@ -156,7 +157,7 @@ services:
     restore: {noticed_after: {uniform: [1 h, 1 h]}, duration: {exponential: 4 h}}
 users: {staff: {count: 10, enter: db}}
 incidents: {attack: {corrupt: db}}";
-    let report = run_failures(read(text, &[]).designs.remove(0), &Asked::default());
+    let report = run_failures(read(text, &[]).designs.remove(0), &RunOptions::default());
     let lost = report.rows.iter().find(|row| row.when == "attack" && row.metric == Metric::DataLost).expect("a loss");
     assert!(lost.drawn.expect("random trials").worst < 1.01 * HOUR, "{lost:?}");
 }
@@ -245,7 +246,7 @@ fn a_service_keeps_the_data_of_its_storage_unless_its_backup_is_worth_the_time()
     assert_says(&plan, &["erp goes on from its recovered volume, unless backup nightly is newer by over 4 h"]);
 
     let weekly = "services.san.backups.snapshot.every=7 days";
-    let missed = run_failures(read(ON_AN_ARRAY, &[weekly]).designs.remove(0), &Asked::default());
+    let missed = run_failures(read(ON_AN_ARRAY, &[weekly]).designs.remove(0), &RunOptions::default());
     assert_says(&view::json(&missed), &["erp takes its data from its recovered volume to save 4 h"]);
     assert_near!(hours(&report(ON_AN_ARRAY, &[weekly]), "kept"), 24.0 + 4.0 + 1.0, TOLERANCE_HOURS);
     assert_near!(
@@ -275,7 +276,7 @@ fn the_annual_risk_follows_the_choice() {
         with_fresh_cloud(&["services.db.corruptions.mistake.mtbf=1 year", "objectives.rare.write_loss=1 per year"]);
     let mut design = read(DISK_AND_CLOUD, &settings).designs.remove(0);
     design.scenario.study.year.trials = Some(200);
-    let report = crate::support::run(&design, &Asked { trials: Some(0), ..Asked::default() });
+    let report = crate::support::run(&design, &RunOptions { trials: Some(0), ..RunOptions::default() });
     let per_year = report.objectives.iter().find(|verdict| verdict.name == "rare").expect("the objective").value;
     // Ten years in each trial give about 540 such losses, with a standard error of 4.3%.
     assert!((per_year / (6.5 / 24.0) - 1.0).abs() < 3.3 * 0.043, "{per_year}");
@@ -499,7 +500,7 @@ objectives: {kept: {rpo: 11 h, of: db, after: it}}
     assert_near!(hours(&report(&missed_run, &["services.db.backups.cloud.at=17:00"]), "kept"), 24.0, TOLERANCE_HOURS);
 
     // No backup is between 12 h and 20 h old. Mean times meet the worst age, which random trials rarely draw.
-    let sampled = run_failures(read(&missed_run, &[]).designs.remove(0), &Asked::default());
+    let sampled = run_failures(read(&missed_run, &[]).designs.remove(0), &RunOptions::default());
     assert_near!(hours(&sampled, "kept"), 12.0, TOLERANCE_HOURS);
 
     // If its logs are missed, a base backup of any age can be the newest that the disk has.
@@ -546,7 +547,7 @@ fn first_reason(report: &Report) -> String {
 /// A quarter of the random trials take the cloud, so the verdict has its 8 h already.
 #[test]
 fn a_pass_that_includes_the_slow_source_has_no_note_about_it() {
-    let sampled = run_failures(read(WAREHOUSE, &[]).designs.remove(0), &Asked::default());
+    let sampled = run_failures(read(WAREHOUSE, &[]).designs.remove(0), &RunOptions::default());
     assert_near!(hours(&sampled, "back"), 8.25, TOLERANCE_HOURS);
     assert!(!view::json(&sampled).contains("older_backup"), "{:?}", sampled.objectives[0].note);
 }
@@ -752,7 +753,7 @@ services:
     restore: {{to: dr, decided_by: ops, duration: 0 s}}"
         );
     }
-    let sampled = run_failures(read(&text, &[]).designs.remove(0), &Asked::default());
+    let sampled = run_failures(read(&text, &[]).designs.remove(0), &RunOptions::default());
     assert_near!(hours(&sampled, "back"), 18.5, TOLERANCE_HOURS);
     assert!(!view::json(&sampled).contains("older_backup"), "{:?}", sampled.objectives[0].note);
 }
@@ -801,7 +802,7 @@ fn a_note_on_the_source_follows_the_random_trials_with_the_newest_backup() {
             "incidents.it.corrupt=db",
             &format!("objectives.kept={{rpo: null, rto: {rto}, of: db, after: it}}"),
         ];
-        let sampled = run_failures(read(SHARED_LINK, &settings).designs.remove(0), &Asked::default());
+        let sampled = run_failures(read(SHARED_LINK, &settings).designs.remove(0), &RunOptions::default());
         assert_eq!(sampled.objectives[0].verdict, Held::Met);
         view::json(&sampled).contains("older_backup")
     };

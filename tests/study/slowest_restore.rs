@@ -1,9 +1,10 @@
 //! An RTO is judged at the ages of backups with which a restore ends last, and no restore starts over in vain.
 
-use crate::support::{MustReplace, Tolerance, assert_near, assert_says, read, run_failures, run_mean_times};
+use crate::support::{
+    MustReplace, RunOptions, Tolerance, assert_near, assert_says, read, run_failures, run_mean_times,
+};
 use hadr::results::{Held, Report};
 use hadr::view;
-use hadr_study::Asked;
 
 const TOLERANCE_HOURS: Tolerance = Tolerance::Absolute(0.002);
 
@@ -130,7 +131,7 @@ fn a_condition_names_the_case_whose_timeline_shows_its_figure() {
         "services.erp.restore.noticed_after=1 h",
         "objectives.back={rto: 10.5 h, of: erp}",
     ];
-    let report = run_failures(read(TWO_SERVICES, &settings).designs.remove(0), &Asked::default());
+    let report = run_failures(read(TWO_SERVICES, &settings).designs.remove(0), &RunOptions::default());
     assert_says(
         &view::json(&report),
         &["from the corruption itself, recovery takes 11 h (it just after backup cloud)"],

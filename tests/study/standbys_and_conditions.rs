@@ -3,13 +3,13 @@
 
 use crate::support::Tolerance::{Absolute, Relative};
 use crate::support::{
-    MustReplace, assert_near, assert_no_event, assert_omits, assert_says, read, read_text, run_failures, run_with,
+    MustReplace, RunOptions, assert_near, assert_no_event, assert_omits, assert_says, read, read_text, run_failures,
+    run_with,
 };
 use hadr::results::Held;
 use hadr::{Report, view};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::timeline::TimelineEntry;
-use hadr_study::Asked;
 use serde_json::Value;
 
 const MINUTE: f64 = 60.0;
@@ -403,7 +403,7 @@ objectives: {back: {rto: 24 h}}
 #[ignore = "slow: run with --include-ignored"]
 fn a_verdict_in_doubt_says_that_repair_times_vary() {
     let design = read(&fixture("repair-percentile"), &[]).designs.remove(0);
-    let report = run_failures(design, &Asked::default());
+    let report = run_failures(design, &RunOptions::default());
     assert_eq!(report.objectives[0].verdict, Held::Undecided);
     assert_says(&summary(&report), &["in doubt only because repair times vary"]);
 }

@@ -1,9 +1,8 @@
 //! A stated value counts, or withholds the pass that it could reverse.
 
-use crate::support::{assert_says, read, run, run_failures};
+use crate::support::{RunOptions, assert_says, read, run, run_failures};
 use hadr::Report;
 use hadr::results::Held;
-use hadr_study::Asked;
 
 const BETA: &str = "
 hadr: 1
@@ -93,11 +92,11 @@ objectives: {losses: {write_loss: {at_most: once in 10 years, beyond: 1 min}}}
 ";
 
 fn after_failures(text: &str, settings: &[&str]) -> Report {
-    run_failures(read(text, settings).designs.remove(0), &Asked::default())
+    run_failures(read(text, settings).designs.remove(0), &RunOptions::default())
 }
 
 fn with_year(text: &str, settings: &[&str]) -> Report {
-    run(&read(text, settings).designs[0], &Asked::default())
+    run(&read(text, settings).designs[0], &RunOptions::default())
 }
 
 fn warnings(text: &str, settings: &[&str]) -> String {

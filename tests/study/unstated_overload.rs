@@ -1,8 +1,7 @@
 //! A pool that does not state its `overload` refuses what exceeds its capacity, and an RTO counts that.
 
-use crate::support::{read, run_failures};
+use crate::support::{RunOptions, read, run_failures};
 use hadr::results::Held::{self, Met, Missed};
-use hadr_study::Asked;
 
 /// Two servers are at 140%.
 const POOL: &str = "
@@ -15,7 +14,7 @@ objectives: {back: {rto: {at_most: 5 min}}}
 
 #[track_caller]
 fn assert_verdict(settings: &[&str], expected: Held) {
-    let verdict = run_failures(read(POOL, settings).designs.remove(0), &Asked::default()).objectives.remove(0);
+    let verdict = run_failures(read(POOL, settings).designs.remove(0), &RunOptions::default()).objectives.remove(0);
     assert_eq!(verdict.verdict, expected, "{settings:?}");
 }
 

@@ -2,7 +2,7 @@
 
 use hadr::scenario::{self, Design, Document, Problems, Setting};
 use hadr::{Model, Report, Study};
-use hadr_study::Asked;
+use hadr_study::{Failures, Judge, Sampling, Scope, Sections};
 use std::sync::atomic::AtomicBool;
 
 /// A cancellation flag that is never set.
@@ -28,12 +28,38 @@ pub fn baseline(text: &str) -> Design {
     designs(text).swap_remove(0)
 }
 
-pub fn run(design: &Design, options: &Asked) -> Report {
-    hadr_study::run(design, options, &NEVER)
+/// The fields of [`Sampling`], and the only failure to simulate.
+#[derive(Clone, Debug, Default)]
+pub struct RunOptions {
+    pub seed: Option<u64>,
+    pub trials: Option<u32>,
+    pub trial: Option<u32>,
+    pub threads: usize,
+    pub only: Option<String>,
+}
+
+impl RunOptions {
+    pub fn judge(&self) -> Judge<'static> {
+        let Self { seed, trials, trial, threads, .. } = *self;
+        Judge::new(Sampling { seed, trials, trial, threads }, &NEVER)
+    }
+}
+
+/// A whole report, without the second annual estimate that only the finding on a missing failback needs.
+pub const SECTIONS: Sections = Sections { has_failback_estimate: false, ..Sections::WHOLE };
+
+pub fn run(design: &Design, options: &RunOptions) -> Report {
+    let failures = options.only.clone().map_or(Failures::Listed, Failures::Only);
+    options.judge().judge(design, &Scope { failures, ..Scope::default() }, SECTIONS).into_report()
+}
+
+/// Judges a whole design with a judge that has further options.
+pub fn run_by(judge: Judge, design: &Design) -> Report {
+    judge.judge(design, &Scope::default(), SECTIONS).into_report()
 }
 
 /// Simulates the single failures and incidents, without the annual estimate.
-pub fn run_failures(mut design: Design, options: &Asked) -> Report {
+pub fn run_failures(mut design: Design, options: &RunOptions) -> Report {
     for scenario in std::iter::once(&mut design.scenario).chain(&mut design.guesses) {
         scenario.study.year.trials = Some(0);
     }
@@ -43,7 +69,7 @@ pub fn run_failures(mut design: Design, options: &Asked) -> Report {
 /// Simulates each failure once with mean times, and skips the alternative values of uncertain inputs.
 pub fn run_mean_times(mut design: Design) -> Report {
     design.guesses.clear();
-    run_failures(design, &Asked { trials: Some(0), threads: 1, ..Asked::default() })
+    run_failures(design, &RunOptions { trials: Some(0), threads: 1, ..RunOptions::default() })
 }
 
 /// For a test that reads other parts of the JSON, of which the replay is about half.

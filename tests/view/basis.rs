@@ -2,15 +2,14 @@
 
 use super::saved;
 use crate::support::{
-    MustReplace, SHIPPED_BASELINES, Tolerance, assert_near, assert_omits, assert_says, baseline, files, hadr, read,
-    read_text, run, run_with,
+    MustReplace, RunOptions, SHIPPED_BASELINES, Tolerance, assert_near, assert_omits, assert_says, baseline, files,
+    hadr, read, read_text, run, run_with,
 };
 use hadr::results::{Metric, Report};
 use hadr::view;
 use hadr_results::estate::is_estate;
 use hadr_results::figure::basis::{AssumedKind, Basis};
 use hadr_scenario::PRODUCTS;
-use hadr_study::Asked;
 use serde_json::{Value, json};
 
 const MINUTE: f64 = 60.0;
@@ -174,7 +173,7 @@ fn an_annual_figure_keeps_the_assumed_site_and_detection_apart() {
           isp: {instances: 2, failures: {outage: {mtbf: 796 h, mttr: 4 h}}, needs: core}
           core: {failures: {crash: {mtbf: 100000 h, mttr: 8 h}}}
         study: {year: {precision: 3%}}";
-    let report = run(&baseline(text), &Asked::default());
+    let report = run(&baseline(text), &RunOptions::default());
     let total = report.rows.iter().find(|row| row.metric == Metric::Unavailability && row.because.is_none()).unwrap();
     let basis = total.basis.as_deref().expect("a basis");
     let assumed = |kind| basis.parts.iter().filter(|part| part.kind == kind).map(|part| part.value).sum::<f64>();
@@ -204,7 +203,7 @@ fn an_sla_is_stated_in_full_and_planned_work_stays_apart() {
         services: {web: {failures: {}, needs: db}, db: {sla: 99.9%}}
         maintenance: {patching: {of: web, every: 30 days, duration: 1 h, only_if: always}}
         objectives: {all: {availability: 99%}, unplanned: {availability: {at_least: 99%, planned: excluded}}}";
-    let report = run(&read(text, &[]).designs[0], &Asked::default());
+    let report = run(&read(text, &[]).designs[0], &RunOptions::default());
     let [all, unplanned] = [0, 1].map(|number| report.objectives[number].basis.as_ref().expect("a basis"));
     assert_eq!((all.assumed, unplanned.assumed, unplanned.planned), (0.0, 0.0, 0.0));
     assert_near!(all.stated, 0.001, Tolerance::Relative(0.15), "the SLA");
@@ -241,7 +240,7 @@ fn stated_and_assumed_add_up_in_every_template_and_shipped_scenario() {
     for path in templates {
         let name = path.file_stem().unwrap().to_string_lossy();
         let text = hadr(&format!("init {name} -o -")).exits(0).stdout;
-        let report = run(&read(&text, &["study.year.trials=4"]).designs[0], &Asked::default());
+        let report = run(&read(&text, &["study.year.trials=4"]).designs[0], &RunOptions::default());
         assert_adds_up(&name, &report);
         for objective in report.objectives.iter().filter(|objective| !objective.is_annual()) {
             assert!(objective.basis.as_ref().is_none_or(|basis| basis.other == 0.0), "{name}: {}", objective.name);

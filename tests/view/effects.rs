@@ -3,12 +3,11 @@
 use super::report;
 use super::table::{Row, table};
 use crate::support::{
-    Says, assert_omits, assert_says, baseline, check_files, files, read_text, run_failures, run_with,
+    RunOptions, Says, assert_omits, assert_says, baseline, check_files, files, read_text, run_failures, run_with,
 };
 use hadr::Report;
 use hadr_results::figure::amount::{count, time};
 use hadr_results::figure::frequency::how_often_briefly;
-use hadr_study::Asked;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -172,7 +171,9 @@ fn assert_matches_timelines(report: &Report) {
 fn each_cell_follows_from_the_timelines_of_its_row() {
     let mut paths = files("src/hadr/cli/templates", "yaml");
     paths.push(FLAGSHIP.into());
-    check_files(&paths, &|path| assert_matches_timelines(&run_failures(baseline(&read_text(path)), &Asked::default())));
+    check_files(&paths, &|path| {
+        assert_matches_timelines(&run_failures(baseline(&read_text(path)), &RunOptions::default()))
+    });
 }
 
 #[test]
@@ -205,7 +206,7 @@ fn a_row_that_misses_an_objective_has_the_judged_figure() {
     // The mean repair takes 4 h, and one in twenty takes over 4 h × ln 20 = 12 h.
     let scenario = "{hadr: 1, services: {web: {mtbf: 1 y, mttr: 4 h}}, users: {staff: {count: 10, enter: web}},
                      objectives: {quick: {rto: 6 h}}}";
-    let report = run_failures(baseline(scenario), &Asked::default());
+    let report = run_failures(baseline(scenario), &RunOptions::default());
     let (rows, _) = table(&report);
     assert_eq!([&rows[0].name, &rows[0].down_for], ["! web", "4 h"]);
     let judged = report.objectives[0].value;
@@ -285,7 +286,7 @@ fn the_only_site_has_a_row_that_no_objective_judges() {
 fn a_main_cause_of_downtime_is_not_said_to_have_no_impact() {
     // Without a failback, users reach the primary over the link for the rest of the year.
     let design = baseline(&read_text("tests/fixtures/rows/link-no-impact.yaml"));
-    let (_, notes) = table(&crate::support::run(&design, &Asked::default()));
+    let (_, notes) = table(&crate::support::run(&design, &RunOptions::default()));
     assert_says(&notes, &["Harmful after a failover or another failure: the link."]);
     assert_omits(notes.split_once("No impact").expect("other failures have none").1, &["link"]);
 }
@@ -307,7 +308,7 @@ fn a_site_with_the_figures_of_its_destruction_has_each_of_its_misses() {
 fn the_slide_of_a_failure_has_each_miss_with_its_judged_figure() {
     use hadr::view::chart::{Chart, Format};
     let slide = |scenario: &str, when: &str| {
-        let report = run_failures(baseline(scenario), &Asked::default());
+        let report = run_failures(baseline(scenario), &RunOptions::default());
         let svg = Chart::new(&report, Format::Svg).failure(Some(when)).unwrap();
         (String::from_utf8(svg).unwrap(), report.objectives[0].value)
     };

@@ -2,10 +2,9 @@
 
 use super::examples::{BRANCHES, mean_times, pool};
 use super::svg::{BLUE, GRAY, PIXELS, Svg};
-use crate::support::{assert_near, assert_omits, assert_says, read, run_failures, run_mean_times};
+use crate::support::{RunOptions, assert_near, assert_omits, assert_says, read, run_failures, run_mean_times};
 use hadr::results::Report;
 use hadr::view::{self, chart, chart::Format};
-use hadr_study::Asked;
 
 /// Users move to the west after 1 min. `web` and `api` go from 0 to 50 % there, and `db` to 125 %.
 const TIERS: &str = "
@@ -87,7 +86,7 @@ fn a_verdict_that_the_plotted_trial_contradicts_says_so() {
         "users.staff.via.load_balancer.health_check.noticed_after={uniform: [0 s, 2 min]}",
         "objectives.quick.rto=80 s",
     ];
-    let asked = Asked { only: Some("site east".into()), trials: Some(20), ..Asked::default() };
+    let asked = RunOptions { only: Some("site east".into()), trials: Some(20), ..RunOptions::default() };
     let report = run_failures(read(TIERS, &settings).designs.remove(0), &asked);
     let judged = hadr_results::figure::amount::time(report.objectives[0].value);
     let alert = format!("Misses the objective “quick” ({judged}, target 80 s)");

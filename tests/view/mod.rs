@@ -83,10 +83,9 @@ mod verdicts;
 mod wording;
 mod workbook;
 
-use crate::support::{assert_says, assert_snapshot, designs, read_text, run};
+use crate::support::{RunOptions, assert_says, assert_snapshot, designs, read_text, run};
 use hadr::results::{Comparison, Kind, Loss, Metric, Report, Row};
 use hadr::view;
-use hadr_study::Asked;
 use std::path::Path;
 
 /// A saved report from `tests/fixtures/reports`.
@@ -123,7 +122,7 @@ fn the_summary_fits_one_screen() {
 fn simulate(text: &str) -> Report {
     let title = |name: &str| if name.is_empty() { "as it is".into() } else { name.to_owned() };
     let mut reports: Vec<_> =
-        designs(text).iter().map(|design| (title(&design.name), run(design, &Asked::default()))).collect();
+        designs(text).iter().map(|design| (title(&design.name), run(design, &RunOptions::default()))).collect();
     let comparison = (reports.len() > 1).then(|| Comparison::new(&reports, 60.0));
     Report { comparison, ..reports.remove(0).1 }
 }

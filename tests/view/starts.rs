@@ -1,13 +1,12 @@
 //! A row holds for every start of its failure, and depends only on the design.
 
 use crate::support::{
-    assert_omits, assert_says, baseline, check_files, files, hadr, model, read_text, run_failures, run_with,
+    RunOptions, assert_omits, assert_says, baseline, check_files, files, hadr, model, read_text, run_failures, run_with,
 };
 use hadr::{Report, Study};
 use hadr_results::effect::{Account, Impact, Row, Starts, summarize_failures};
 use hadr_results::failure::failure_name::at_time;
 use hadr_results::figure::amount::reads_longer;
-use hadr_study::Asked;
 use hadr_view::TextStyle;
 use std::collections::BTreeMap;
 
@@ -89,7 +88,7 @@ fn a_chart_names_its_start_and_has_the_verdict_of_its_row() {
     use super::svg::Svg;
     use hadr::view::chart::{Chart, Format};
     let text = read_text(OFFICE_HOURS) + "objectives: {back: {rto: 1 h}}\n";
-    let report = run_failures(baseline(&text), &Asked::default());
+    let report = run_failures(baseline(&text), &RunOptions::default());
     let chart = Chart::new(&report, Format::Svg);
     for picture in [chart.failure(Some("site main")), chart.timeline(Some("site main"))] {
         let words = Svg::new(picture).words();
@@ -116,7 +115,7 @@ fn no_figure_of_a_row_depends_on_the_objectives() {
         if model(&text).names_applications() {
             return;
         }
-        let judged = cells(&run_failures(baseline(&text), &Asked { trials: Some(1), ..Asked::default() }));
+        let judged = cells(&run_failures(baseline(&text), &RunOptions { trials: Some(1), ..RunOptions::default() }));
         for (name, row) in cells(&run_with(&text, &["objectives=null"])) {
             assert_eq!(judged.get(&name), Some(&row), "{name}");
         }
@@ -132,7 +131,7 @@ fn no_start_is_worse_than_its_row() {
     let starts: Vec<f64> = grid.iter().copied().chain(before_hours).collect();
     check_files(&files("tests/fixtures/starts", ".yaml"), &|path| {
         let design = baseline(&read_text(path));
-        let mean_times = Asked { trials: Some(0), threads: 1, ..Asked::default() };
+        let mean_times = RunOptions { trials: Some(0), threads: 1, ..RunOptions::default() };
         let report = run_failures(design.clone(), &mean_times);
         let accounts = Account::all(&report, &summarize_failures(&report));
         let harmful: Vec<&Account> = accounts.iter().filter(|account| account.has_impact()).collect();
@@ -141,7 +140,7 @@ fn no_start_is_worse_than_its_row() {
             let mut longer = 0;
             for &start in &starts {
                 let name = at_time(&listed[0].failure.name, start);
-                let one = run_failures(design.clone(), &Asked { only: Some(name.clone()), ..mean_times.clone() });
+                let one = run_failures(design.clone(), &RunOptions { only: Some(name.clone()), ..mean_times.clone() });
                 let summaries = summarize_failures(&one);
                 let found = summaries[0].impact();
                 let peak =

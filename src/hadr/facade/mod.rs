@@ -2,6 +2,7 @@
 
 #[cfg(feature = "charts")]
 pub(crate) mod live;
+mod options;
 mod saved_report;
 mod study;
 mod work_dir;

@@ -1,13 +1,14 @@
 //! The builder that runs studies.
 
+use super::options::Options;
 use super::work_dir::{Location, SavedStudy, identity};
 use crate::model::Model;
 use crate::model::parameter::Parameter;
 use crate::studies::analysis::{Analysis, Designs};
 use crate::studies::event::Event;
-use crate::studies::explain::{self, Inquiry, Simulator};
+use crate::studies::explain::{self, Examiner, Inquiry};
 use crate::studies::fit::{self, Fitted};
-use crate::studies::session::{Options, Part, Session};
+use crate::studies::session::{Part, Session, Shared};
 use crate::studies::{capacity, compare, optimize, replay, stress};
 use hadr_core::checkpoint::{Findings, Shard, Store};
 use hadr_core::phrase::one_line;
@@ -15,15 +16,18 @@ use hadr_input::fit::FitOptions;
 use hadr_results::Error;
 use hadr_results::Report;
 use hadr_results::studies::explanation::Explanation;
-use hadr_study::{Asked, Extent, Progress, Runner};
+use hadr_study::{
+    Content, Extent, Failures, Judge, Memo, Progress, Sampling, Scope, Screen, Sections, SharedBaseline, Times,
+};
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
 use std::sync::atomic::AtomicBool;
 
 /// Seconds by which designs must differ to be marked.
 const MATTERS: f64 = 60.0;
 const COMPLETE: &str = "a process that computes all work has a result";
+/// A cancellation flag that is never set.
+static NEVER: AtomicBool = AtomicBool::new(false);
 
 /// Simulates a [`Model`]. The same model, options and version give the same result at any thread count.
 #[must_use]
@@ -35,13 +39,14 @@ pub struct Study<'a> {
     stop: &'a AtomicBool,
     on_event: Box<dyn Fn(Event) + Sync + 'a>,
     work_dir: Option<PathBuf>,
-    is_until_decided: bool,
-    weighs_failback: bool,
-    skips_percentiles: bool,
-    skips_starts: bool,
+    // The following fields save work for one reader. A work directory does not record them.
+    sections: Sections,
+    extent: Extent,
+    /// The failures to simulate unless `options` names one.
+    failures: Failures,
+    /// The method of a study whose reader wants only figures.
+    screen: Option<Screen>,
     is_in_parts: bool,
-    is_covered_only: bool,
-    is_figures_only: bool,
 }
 
 /// The result of the shards so far.
@@ -57,7 +62,6 @@ pub struct Merged {
 impl<'a> Study<'a> {
     /// A study with the scenario's own settings, on all cores.
     pub fn new(model: &'a Model) -> Self {
-        static NEVER: AtomicBool = AtomicBool::new(false);
         Self {
             model,
             options: Options::default(),
@@ -65,13 +69,11 @@ impl<'a> Study<'a> {
             stop: &NEVER,
             on_event: Box::new(|_| {}),
             work_dir: None,
-            is_until_decided: false,
-            weighs_failback: true,
-            skips_percentiles: false,
-            skips_starts: false,
+            sections: Sections::WHOLE,
+            extent: Extent::Whole,
+            failures: Failures::Listed,
+            screen: None,
             is_in_parts: false,
-            is_covered_only: false,
-            is_figures_only: false,
         }
     }
 
@@ -127,33 +129,40 @@ impl<'a> Study<'a> {
     /// [`optimize`](Self::optimize) chooses. Other figures can be absent or imprecise. It has no effect on other studies,
     /// or with a work directory.
     pub fn until_decided(self) -> Self {
-        Self { is_until_decided: true, ..self }
+        Self { extent: Extent::UntilDecided, ..self }
     }
 
     /// Skips the second annual estimate, which only the finding on a missing failback needs. Not for a work directory,
     /// which does not record it.
     #[doc(hidden)]
     pub fn without_failback_estimate(self) -> Self {
-        Self { weighs_failback: false, ..self }
+        Self { sections: Sections { has_failback_estimate: false, ..self.sections }, ..self }
     }
 
     /// Skips the random trials that serve no verdict. It has no effect with a work directory.
     #[doc(hidden)]
     pub fn without_percentiles(self) -> Self {
-        Self { skips_percentiles: true, ..self }
+        Self { sections: Sections { has_percentiles: false, ..self.sections }, ..self }
     }
 
-    /// Skips the searches for double failures and for worst starts, for a caller that reads no verdict. Not for a work
-    /// directory, which does not record it.
+    /// Simulates each failure once with mean times, for a caller that reads no verdict. The report has no pass. Not for a
+    /// work directory, which does not record it.
+    #[doc(hidden)]
+    pub fn only_mean_times(self) -> Self {
+        Self { screen: Some(Screen::new(Times::Mean).with_reasons()), ..self }
+    }
+
+    /// As [`only_mean_times`](Self::only_mean_times), without the searches for double failures and for worst starts.
     #[doc(hidden)]
     pub fn without_searches(self) -> Self {
-        Self { skips_starts: true, ..self.without_double_failures() }
+        let screen = Screen::new(Times::Mean).with_reasons().at_usual_starts();
+        Self { screen: Some(screen), ..self.without_double_failures() }
     }
 
     /// Does as little as it can besides the annual estimate, for a caller that reads only that. Not for a work directory.
     #[doc(hidden)]
     pub fn for_annual_figures(self) -> Self {
-        self.trials(0).without_searches().without_failback_estimate()
+        self.without_searches().without_failback_estimate()
     }
 
     /// For a result of which only the summary is shown: reports its first part as an [`Event`] when that is ready, and
@@ -166,13 +175,13 @@ impl<'a> Study<'a> {
     /// Skips the failures that no objective covers, unless that would list each of many equal sites.
     #[cfg(feature = "charts")]
     pub(super) fn only_covered_failures(self) -> Self {
-        Self { is_covered_only: self.model.design().scenario.place_counts.is_empty(), ..self }
+        Self { failures: Failures::fewest_for(&self.model.design().scenario), ..self }
     }
 
-    /// Finds only the verdicts and the figure of each service, without reasons or conditions.
+    /// Finds only the figure of each service, with mean times. The report has no pass.
     #[cfg(feature = "charts")]
     pub(super) fn only_figures(self) -> Self {
-        Self { is_figures_only: true, ..self }
+        Self { screen: Some(Screen::new(Times::Mean).with_services()), sections: Sections::VERDICTS, ..self }
     }
 
     /// The smallest difference that marks a design as better or worse. The default is 60 seconds.
@@ -285,8 +294,9 @@ impl<'a> Study<'a> {
     pub fn fit(&self, logs: &[(&str, &[u8])], options: &FitOptions) -> Result<Fitted, Error> {
         let seed = self.options.seed.unwrap_or(self.model.design().scenario.study.seed);
         fit::fit(self.model, logs, options, seed, &|model, is_annual_only| {
-            let Self { skips_starts, weighs_failback, .. } = *self;
-            let study = Study { options: self.options.clone(), skips_starts, weighs_failback, ..Study::new(model) };
+            let Self { options, sections, screen, .. } = self;
+            let study =
+                Study { options: options.clone(), sections: *sections, screen: screen.clone(), ..Study::new(model) };
             let study = if is_annual_only { study.for_annual_figures() } else { study };
             study.threads(self.threads).cancel_on(self.stop).on_event(&self.on_event).run()
         })
@@ -303,36 +313,28 @@ impl<'a> Study<'a> {
     /// # Ok::<(), hadr::Error>(())
     /// ```
     pub fn explain(&self, inquiry: &Inquiry) -> Result<Explanation, Error> {
-        let Options { seed, trials, skips_year, .. } = self.options;
         let on_event = &*self.on_event;
-        let on_progress = &|progress| on_event(Event::Progress(progress));
-        let asked = Asked { seed, trials, threads: self.threads, ..Asked::default() };
-        let covers_sites = self.model.designs().iter().any(|design| design.is_judged_on_sites());
-        explain::run(
-            self.model,
-            inquiry,
-            &Simulator {
-                asked,
-                covers_sites,
-                skips_year,
-                skips_percentiles: self.skips_percentiles,
-                stop: self.stop,
-                on_progress,
-                on_event,
-            },
-        )
+        let on_progress = |progress| on_event(Event::Progress(progress));
+        let sampling = Sampling { trial: None, ..self.options.sampling(self.threads) };
+        let examiner = Examiner {
+            judge: Judge::new(sampling, self.stop).on_progress(&on_progress),
+            covers_sites: self.model.designs().iter().any(|design| design.is_judged_on_sites()),
+            year: self.options.year(),
+            sections: self.sections,
+            on_event,
+        };
+        explain::run(self.model, inquiry, &examiner)
     }
 
     /// Runs any kind of study.
     pub fn analyze(&self, analysis: &Analysis) -> Result<Report, Error> {
         if let (&Analysis::Capacity { growth, years }, None) = (analysis, &self.work_dir) {
-            let Options { seed, trials, skips_year, .. } = &self.options;
-            let on_event = &*self.on_event;
-            let on_progress = |progress| on_event(Event::Progress(progress));
-            let mut runner = Runner::new(self.stop).on_progress(&on_progress);
-            runner.skips_year = *skips_year;
-            let asked = Asked { seed: *seed, trials: *trials, threads: self.threads, ..Asked::default() };
-            return capacity::run(self.model, growth, years, runner, asked);
+            let on_progress = |progress| (self.on_event)(Event::Progress(progress));
+            let trials = self.options.trials.or(Some(capacity::TRIALS));
+            let sampling = Sampling { trials, trial: None, ..self.options.sampling(self.threads) };
+            let judge = Judge::new(sampling, self.stop).on_progress(&on_progress);
+            let scope = Scope { year: self.options.year(), ..Scope::default() };
+            return capacity::run(self.model, growth, years, &judge, scope);
         }
         let designs = self.designs(analysis)?;
         match &self.work_dir {
@@ -391,7 +393,7 @@ impl<'a> Study<'a> {
     fn designs(&self, analysis: &Analysis) -> Result<Designs, Error> {
         let designs = Designs::new(self.model, analysis)?;
         if let Some(name) = self.options.only.as_ref().or(self.options.replay.as_ref()) {
-            let checked = Runner::new(&AtomicBool::new(false)).check_name(&designs.entries[0].design.scenario, name);
+            let checked = Judge::new(Sampling::default(), &NEVER).check_name(&designs.entries[0].design.scenario, name);
             checked.map_err(|help| Error::UnknownFailure { name: one_line(name), help })?;
         }
         for warnings in &designs.warnings {
@@ -460,52 +462,33 @@ impl<'a> Study<'a> {
     }
 
     fn simulate(&self, analysis: &Analysis, designs: &Designs, store: Option<&Store>, part: Part) -> Option<Report> {
-        let Options { trials, trial, only, replay, skips_year, skips_pairs, matters, .. } = self.options.clone();
-        let is_in_parts = self.is_in_parts && store.is_none();
-        let runs_twice = is_in_parts && matches!(analysis, Analysis::Sensitivity);
-        let kept_failures = vec![OnceLock::new(); if runs_twice { designs.entries.len() } else { 0 }];
-        let on_event = &*self.on_event;
-        let on_progress = |progress| on_event(Event::Progress(progress));
-        let on_failures = |report: &Report| on_event(Event::Failures(report));
-        let runner = Runner::new(self.stop).on_progress(&on_progress).on_failures(&on_failures);
-        let mut runner = if matches!(analysis, Analysis::Sensitivity) { runner.share_plan() } else { runner };
-        let on_preview = |report: &Report| on_event(Event::Preview(report));
-        runner.on_preview = Some(&on_preview);
-        runner.skips_year = skips_year;
-        runner.screens_inputs = matches!(analysis, Analysis::Sensitivity).then(|| matters.unwrap_or(MATTERS));
-        runner.request.replay = replay;
-        runner.request.is_covered_only = self.is_covered_only;
-        runner.request.skips_pairs = skips_pairs;
-        runner.request.skips_starts = self.skips_starts;
-        runner.request.skips_percentiles = self.skips_percentiles && store.is_none();
-        runner.request.extent = match analysis {
-            _ if !self.is_until_decided || store.is_some() => Extent::Whole,
-            Analysis::Run => Extent::UntilDecided,
-            Analysis::Optimize(_) => Extent::UntilMissed,
-            _ => Extent::Whole,
-        };
-        let verdicts_only = self.is_figures_only || runner.request.extent == Extent::UntilDecided;
-        runner.request.refines_misses = matches!(analysis, Analysis::Run) && trials.is_none() && !verdicts_only;
-        runner.request.needs_service_figures = self.is_figures_only || self.model.names_applications();
-        runner.request.weighs_failback =
-            self.weighs_failback && !verdicts_only && !matches!(analysis, Analysis::Sensitivity);
-        runner.request.needs_single_points = !self.is_figures_only && !matches!(analysis, Analysis::Optimize(_));
-        runner.request.needs_replay = !verdicts_only && replay::covers_all(analysis, designs);
-        let seed = Some(self.common_seed(designs));
+        let matters = self.options.matters.unwrap_or(MATTERS);
         // One thread holds one block at a time, which bounds the memory of a merge.
         let threads = if part == Part::Merge { 1 } else { self.threads };
-        let asked = Asked { seed, trials, trial, only, threads, verdicts_only };
-        let session = &mut Session {
+        let sampling = Sampling { seed: Some(self.common_seed(designs)), ..self.options.sampling(threads) };
+        let scope = self.scope(analysis, store);
+
+        let first = &designs.entries[0].design;
+        let shared_baseline = SharedBaseline::new(matters);
+        let memo = (first.among > 1 && store.is_none()).then(|| Memo::new(&first.scenario, sampling.seed));
+        let shared = match (analysis, &memo) {
+            (Analysis::Sensitivity, _) => Shared::Inputs { baseline: &shared_baseline, kept_failures: &[] },
+            (_, Some(memo)) => Shared::Incidents(memo),
+            (_, None) => Shared::Nothing,
+        };
+        let session = &Session {
             entries: &designs.entries,
             baseline: designs.baseline.as_ref(),
             settings: &analysis.common_settings(self.model),
-            asked,
-            runner,
+            sampling,
+            scope: &scope,
+            sections: self.sections(analysis, designs, &scope, store),
+            screen: self.screen.as_ref(),
+            shared,
             store,
-            kept_failures: &kept_failures,
             part,
             stop: self.stop,
-            on_event,
+            on_event: &*self.on_event,
         };
         match (analysis, part) {
             (Analysis::Optimize(_), _) => optimize::run(session, &designs.invalid),
@@ -514,8 +497,38 @@ impl<'a> Study<'a> {
                 compare::run_shard(session, analysis, shard);
                 None
             }
-            _ if is_in_parts => compare::run_in_parts(session, analysis, matters.unwrap_or(MATTERS)),
-            _ => compare::run(session, analysis, matters.unwrap_or(MATTERS)),
+            _ if self.is_in_parts && store.is_none() => compare::run_in_parts(session, analysis, matters),
+            _ => compare::run(session, analysis, matters),
+        }
+    }
+
+    fn scope(&self, analysis: &Analysis, store: Option<&Store>) -> Scope {
+        let mut scope = self.options.scope();
+        if scope.failures == Failures::Listed {
+            scope.failures = self.failures.clone();
+        }
+        // A work directory must hold the whole study.
+        if self.extent != Extent::Whole && store.is_none() {
+            scope.extent = match analysis {
+                Analysis::Run => Extent::UntilDecided,
+                // The candidates that pass are ranked by their annual figures.
+                Analysis::Optimize(_) => Extent::UntilMissed,
+                _ => Extent::Whole,
+            };
+        }
+        scope
+    }
+
+    /// Returns the sections of the first design's report.
+    fn sections(&self, analysis: &Analysis, designs: &Designs, scope: &Scope, store: Option<&Store>) -> Sections {
+        if scope.extent == Extent::UntilDecided || self.sections.content != Content::Whole {
+            return Sections::VERDICTS;
+        }
+        Sections {
+            content: Content::Whole,
+            replay: replay::of_first_design(analysis, designs),
+            has_percentiles: self.sections.has_percentiles || store.is_some(),
+            has_failback_estimate: self.sections.has_failback_estimate && !matches!(analysis, Analysis::Sensitivity),
         }
     }
 }

@@ -3,10 +3,10 @@
 //! Blocks are valid for one version of hadr only. A later version leaves all files as they are, and computes the study
 //! again in a subdirectory of its own, which is an ordinary work directory.
 
+use super::options::Options;
 use crate::model::Model;
 use crate::model::parameter::Parameter;
 use crate::studies::analysis::{Analysis, Designs, Entry};
-use crate::studies::session::Options;
 use hadr_core::checkpoint::{Damage, Identity, Store, Targets, digest, write_atomically};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_results::Error;

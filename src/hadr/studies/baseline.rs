@@ -13,10 +13,9 @@ use hadr_scenario::query::selector::Target;
 use hadr_scenario::{Design, Scenario, without_place};
 use hadr_sim::system::{Component, System};
 use hadr_study::goal::{Goal, Hazard};
-use hadr_study::{Asked, Runner};
+use hadr_study::{Failures, Judge, Scope, Screen, Sections, Times};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
-use std::sync::atomic::AtomicBool;
 
 pub(crate) struct Baseline {
     design: Design,
@@ -139,11 +138,10 @@ impl Baseline {
 
     /// The failures above the limit that the PASS of another design omits, unless the baseline passes without them too.
     /// A design can so escape the failures that an objective names, as by moving to another site.
-    pub fn escaped_in(&self, report: &Report, asked: &Asked, stop: &AtomicBool) -> Vec<LeftOut> {
+    pub fn escaped_in(&self, report: &Report, judge: &Judge) -> Vec<LeftOut> {
         let measure = || {
-            let mut runner = Runner::new(stop);
-            runner.skips_year = true;
-            omissions(&runner.judge_again(&self.design, &Asked { trials: Some(0), ..asked.clone() }))
+            let scope = Scope::of_failures(Failures::Listed);
+            omissions(judge.screen(&self.design, &scope, Sections::VERDICTS, &Screen::new(Times::Mean)).figures())
         };
         let mut escaped = omissions(report);
         escaped.retain(|omission| !self.omissions.get_or_init(measure).contains(omission));

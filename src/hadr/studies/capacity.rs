@@ -8,20 +8,20 @@ use hadr_core::value::Growth;
 use hadr_results::Error;
 use hadr_results::Report;
 use hadr_scenario::{Design, Setting};
-use hadr_study::{Asked, Runner};
+use hadr_study::{Judge, Scope};
 
 const MAX_YEARS: u32 = 30;
 /// The most that a user group or a data size may grow or shrink over all years. It bounds the size of the designs.
 const MAX_FACTOR: f64 = 1_000.0;
 /// Random trials of each failure of the proposed design; verdicts draw more.
-const TRIALS: u32 = 50;
+pub(crate) const TRIALS: u32 = 50;
 
 pub(crate) fn run(
     model: &Model,
     growth: Option<f64>,
     years: u32,
-    mut runner: Runner,
-    asked: Asked,
+    judge: &Judge,
+    scope: Scope,
 ) -> Result<Report, Error> {
     let invalid = || Error::Parameters("growth must be above -100% and at most 1,000% a year".into());
     let growth = growth.map(|rate| Growth::new(rate).ok_or_else(invalid)).transpose()?;
@@ -31,10 +31,9 @@ pub(crate) fn run(
     let read = |settings: &[Setting]| model.derive_with_warnings(variant, &[&fixed, settings].concat());
     let (today, known) = read(&[])?;
     check(&today, years).map_err(Error::Parameters)?;
-    runner.skips_year |= !today.scenario.has_annual_objectives();
-    let asked = Asked { trials: asked.trials.or(Some(TRIALS)), ..asked };
+    let scope = scope.with_year_if_needed(&today.scenario);
     let derive = |settings: &[Setting]| read(settings).map(|(design, _)| design).map_err(|all| first_error(&all));
-    let mut report = hadr_study::capacity::run(&today, &derive, years, &runner, &asked);
+    let mut report = hadr_study::capacity::run(&today, &derive, years, judge, &scope);
     report.settings = reported_settings(model.settings());
     if let Some(result) = report.capacity.as_mut().filter(|result| !result.settings.is_empty()) {
         let proposed: Vec<Setting> = result.settings.drain(..).map(|(path, value)| Setting { path, value }).collect();

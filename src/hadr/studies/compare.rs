@@ -4,69 +4,74 @@ use super::analysis::Analysis;
 use super::concurrent;
 use super::event::Event;
 use super::replay;
-use super::session::Session;
+use super::session::{Session, Shared};
 use hadr_core::checkpoint::{Checkpoint, Role, Shard};
-use hadr_results::estate::is_estate;
-use hadr_results::{Comparison, Held, Report, Verdict};
-use hadr_study::Asked;
-use hadr_study::execution::plan::Request;
+use hadr_results::{Comparison, Held, Report};
+use hadr_study::{Content, Replay, Sampling, Scope, Sections, SharedBaseline, Year};
 use std::ops::ControlFlow::{Break, Continue};
+use std::sync::OnceLock;
 
 /// Random trials of the baseline's worst failure, where the comparison is the point.
 const FEWER_TRIALS: u32 = 250;
 
-/// `run` for a reader of the summary, who gets an `Event::FirstPart` as soon as one is ready. It needs no work directory.
-pub(crate) fn run_in_parts(session: &mut Session, analysis: &Analysis, matters: f64) -> Option<Report> {
+/// [`run`] for a reader of the summary, who gets an [`Event::FirstPart`] as soon as one is ready. It needs no work directory.
+pub(crate) fn run_in_parts(session: &Session, analysis: &Analysis, matters: f64) -> Option<Report> {
     match analysis {
-        Analysis::Run if session.entries.len() > 1 => {
-            let baseline = session.simulate(0, Role::Complete, &asked(session, analysis, 0))?;
-            if !baseline.interrupted {
-                (session.on_event)(Event::FirstPart(&baseline));
-            }
-            limit_variants_to_summary(&baseline, &mut session.runner.request);
-            run_after(Some(baseline), session, analysis, matters)
-        }
-        Analysis::Sensitivity if !session.runner.skips_year => {
-            session.runner.skips_year = true;
-            let without_years = run(session, analysis, matters)?;
-            if without_years.interrupted {
-                return Some(without_years);
-            }
-            (session.on_event)(Event::FirstPart(&without_years));
-            session.runner.skips_year = false;
-            session.runner.begin_again();
-            run(session, analysis, matters)
-        }
+        Analysis::Run if session.entries.len() > 1 => baseline_first(session, matters),
+        Analysis::Sensitivity if session.scope.year == Year::Estimated => failures_first(session, matters),
         _ => run(session, analysis, matters),
     }
 }
 
-/// Leaves out the work that the rows of variants do not show.
-fn limit_variants_to_summary(baseline: &Report, request: &mut Request) {
+/// Reports a baseline before its variants, and leaves out the work that their rows do not show.
+fn baseline_first(session: &Session, matters: f64) -> Option<Report> {
+    let baseline = for_design(session, &Analysis::Run, 0).judge(0, Role::Complete)?;
+    if !baseline.interrupted {
+        (session.on_event)(Event::FirstPart(&baseline));
+    }
+    let mut sections = session.sections;
     // The summary states a missing failback only once.
-    request.weighs_failback &= baseline.missing_failback().is_none();
-    // A row counts all failing applications of a list, and the miss of an untested objective fails no design.
-    let is_untested = |objective: &Verdict| objective.verdict == Held::Untested;
-    if is_estate(baseline) || baseline.objectives.iter().any(is_untested) {
-        return;
+    sections.has_failback_estimate &= baseline.missing_failback().is_none();
+    let scope = &Scope { optional_passes: optional_passes(&baseline), ..session.scope.clone() };
+    run_after(Some(baseline), &Session { scope, sections, ..*session }, &Analysis::Run, matters)
+}
+
+/// Returns the objectives that the baseline meets. A variant that fails need not prove those.
+fn optional_passes(baseline: &Report) -> Vec<String> {
+    // The miss of an untested objective fails no design.
+    if baseline.objectives.iter().any(|objective| objective.verdict == Held::Untested) {
+        return Vec::new();
     }
-    for objective in baseline.objectives.iter().filter(|objective| objective.verdict == Held::Met) {
-        request.baseline_passes.push(objective.name.clone());
+    let met = baseline.objectives.iter().filter(|objective| objective.verdict == Held::Met);
+    met.map(|objective| objective.name.clone()).collect()
+}
+
+/// Reports a sensitivity study without its annual estimates first. The second pass reuses the failures of the first.
+fn failures_first(session: &Session, matters: f64) -> Option<Report> {
+    let kept_failures = &vec![OnceLock::new(); session.entries.len()];
+    let scope = &Scope { year: Year::Skipped, ..session.scope.clone() };
+    let shared = Shared::Inputs { baseline: &SharedBaseline::new(matters), kept_failures };
+    let without_years = run(&Session { scope, shared, ..*session }, &Analysis::Sensitivity, matters)?;
+    if without_years.interrupted {
+        return Some(without_years);
     }
+    (session.on_event)(Event::FirstPart(&without_years));
+    let shared = Shared::Inputs { baseline: &SharedBaseline::new(matters), kept_failures };
+    run(&Session { shared, ..*session }, &Analysis::Sensitivity, matters)
 }
 
 /// The report of the first design, with the comparison. After an interruption it has the finished designs, and what
 /// there is of the first.
-pub(crate) fn run(session: &mut Session, analysis: &Analysis, matters: f64) -> Option<Report> {
+pub(crate) fn run(session: &Session, analysis: &Analysis, matters: f64) -> Option<Report> {
     run_after(None, session, analysis, matters)
 }
 
 /// `first` is the report of the first design, if that has been run.
-fn run_after(first: Option<Report>, session: &mut Session, analysis: &Analysis, matters: f64) -> Option<Report> {
+fn run_after(first: Option<Report>, session: &Session, analysis: &Analysis, matters: f64) -> Option<Report> {
     let entries = session.entries;
     let mut reports = Vec::from_iter(first.map(|report| (entries[0].title.clone(), report)));
-    let asked: Vec<Asked> = (0..entries.len()).map(|index| asked(session, analysis, index)).collect();
-    concurrent::simulate_from(reports.len(), session, &asked, &mut |index, report| {
+    let sessions: Vec<Session> = (0..entries.len()).map(|index| for_design(session, analysis, index)).collect();
+    concurrent::judge_from(reports.len(), &sessions, &mut |index, report| {
         let entry = &entries[index];
         // A merge continues after a missing design, so that its error lists all missing blocks.
         let Some(mut report) = report else { return Continue(()) };
@@ -75,7 +80,6 @@ fn run_after(first: Option<Report>, session: &mut Session, analysis: &Analysis, 
                 first.interrupted = true;
                 return Break(());
             }
-            withhold_unchecked_passes(&mut report, first);
             for summary in &mut report.sampling {
                 summary.design = Some(entry.title.clone());
             }
@@ -105,7 +109,7 @@ fn run_after(first: Option<Report>, session: &mut Session, analysis: &Analysis, 
 }
 
 /// Saves a shard's work. Shards start at different designs, so that few wait for the same sampling plan.
-pub(crate) fn run_shard(session: &mut Session, analysis: &Analysis, shard: Shard) {
+pub(crate) fn run_shard(session: &Session, analysis: &Analysis, shard: Shard) {
     let shares_plan = matches!(analysis, Analysis::Sensitivity);
     if shares_plan {
         // Every shard needs the baseline's plan and trial count.
@@ -114,33 +118,32 @@ pub(crate) fn run_shard(session: &mut Session, analysis: &Analysis, shard: Shard
             Some(checkpoint) if role == Role::Complete => Some(Checkpoint::lock(checkpoint)),
             _ => None,
         };
-        session.simulate(0, role, &asked(session, analysis, 0));
+        for_design(session, analysis, 0).judge(0, role);
     }
     let designs = usize::from(shares_plan)..session.entries.len();
     let start = designs.len() * shard.index() as usize / shard.count() as usize;
     for index in designs.clone().cycle().skip(start).take(designs.len()) {
         if session.role(index) != Role::Peek && !session.is_stopped() {
-            session.simulate(index, session.role(index), &asked(session, analysis, index));
+            for_design(session, analysis, index).judge(index, session.role(index));
         }
     }
 }
 
-fn asked(session: &Session, analysis: &Analysis, design: usize) -> Asked {
-    let asked = session.asked.clone();
-    match analysis {
-        // Of the other designs' random failure trials only the verdicts are reported, and those draw their own.
-        _ if design > 0 => Asked { trials: Some(asked.trials.unwrap_or(1).min(1)), verdicts_only: true, ..asked },
-        Analysis::Run | Analysis::Against(_) => asked,
-        _ => Asked { trials: asked.trials.or(Some(FEWER_TRIALS)), ..asked },
+/// Returns the session for one design. Only the first has a whole report, and the others are just compared with it.
+fn for_design<'a>(session: &Session<'a>, analysis: &Analysis, design: usize) -> Session<'a> {
+    let Session { sampling, sections, .. } = *session;
+    if design == 0 {
+        let trials = match analysis {
+            Analysis::Run | Analysis::Against(_) => sampling.trials,
+            _ => sampling.trials.or(Some(FEWER_TRIALS)),
+        };
+        return Session { sampling: Sampling { trials, ..sampling }, ..*session };
     }
-}
-
-/// A design that was not searched for open questions, as in a sensitivity study, may have those of the baseline.
-fn withhold_unchecked_passes(report: &mut Report, baseline: &Report) {
-    for verdict in &mut report.objectives {
-        let is_open = baseline.objective(&verdict.name).is_some_and(|own| own.open_questions().next().is_some());
-        if is_open && verdict.verdict == Held::Met && verdict.conditions.is_none() {
-            verdict.verdict = Held::Undecided;
-        }
+    if sections.content != Content::Whole {
+        return *session;
     }
+    let is_variant = matches!(analysis, Analysis::Run) && sampling.trials.is_none();
+    let content = if is_variant { Content::Variant } else { Content::Comparison };
+    let replay = if sections.replay == Replay::Any { Replay::Listed } else { Replay::None };
+    Session { sections: Sections { content, replay, ..sections }, ..*session }
 }

@@ -1,10 +1,10 @@
-//! Simulates the designs of a study side by side. Their results and events arrive in order.
+//! Judges the designs of a study side by side. Their results and events arrive in order.
 
 use super::event::Event;
-use super::session::Session;
+use super::session::{Session, Shared};
 use hadr_core::checkpoint::Role;
 use hadr_results::Report;
-use hadr_study::{Asked, Common, share, thread_count};
+use hadr_study::{Sampling, share, thread_count};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
@@ -13,28 +13,25 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 /// Gets the index and the result of each design, until it wants no more. There is no result if some work is absent.
 pub(super) type Consumer<'a> = &'a mut (dyn FnMut(usize, Option<Report>) -> ControlFlow<()> + Send);
 
-/// Simulates the designs from `start` on. `asked` has the options of each design.
-pub(super) fn simulate_from(start: usize, session: &mut Session, asked: &[Asked], consume: Consumer) {
-    assert_eq!(asked.len(), session.entries.len());
-    let first = &session.entries[0].design;
-    let threads = thread_count(session.asked.threads);
-    for (design, options) in asked.iter().enumerate().skip(start) {
+/// Judges the designs from `start` on. `sessions` has the session of each design.
+pub(super) fn judge_from(start: usize, sessions: &[Session], consume: Consumer) {
+    for (design, session) in sessions.iter().enumerate().skip(start) {
+        assert_eq!(sessions.len(), session.entries.len());
         // A work directory counts absent blocks for all designs together.
-        let may_overlap = session.store.is_none() && threads > 1 && asked.len() - design > 1;
-        let common = may_overlap.then(|| session.runner.common(first, options));
-        if let Some(common) = common.filter(|common| design > 0 || !common.awaits_first()) {
-            return side_by_side(session, &common, design, asked, consume);
+        let may_overlap = session.store.is_none() && thread_count(session.sampling.threads) > 1;
+        let is_awaited = matches!(session.shared, Shared::Inputs { baseline, .. } if !baseline.is_ready());
+        if may_overlap && !is_awaited && sessions.len() - design > 1 {
+            return side_by_side(design, sessions, consume);
         }
-        if consume(design, session.simulate(design, session.role(design), options)).is_break() {
+        if consume(design, session.judge(design, session.role(design))).is_break() {
             return;
         }
     }
 }
 
-/// Simulates the designs from `start` on.
-fn side_by_side(session: &Session, common: &Common, start: usize, asked: &[Asked], consume: Consumer) {
-    let Session { entries, baseline, settings, kept_failures, part, stop, on_event, .. } = *session;
-    let all_threads = thread_count(session.asked.threads);
+fn side_by_side(start: usize, sessions: &[Session], consume: Consumer) {
+    let Session { entries, sampling, on_event, .. } = sessions[start];
+    let all_threads = thread_count(sampling.threads);
     let lanes = all_threads.min(entries.len() - start);
     // Each design has serial phases, so it takes twice its share to keep all cores busy.
     let threads = all_threads.min(2 * all_threads.div_ceil(lanes));
@@ -46,27 +43,8 @@ fn side_by_side(session: &Session, common: &Common, start: usize, asked: &[Asked
 
     let work = |(): &mut (), design: usize| {
         let on_event = |event: Event| relay.pass(design, event);
-        let on_progress = |progress| on_event(Event::Progress(progress));
-        let on_failures = |report: &Report| on_event(Event::Failures(report));
-        let on_preview = |report: &Report| on_event(Event::Preview(report));
-        let mut runner = common.runner(stop).on_progress(&on_progress).on_failures(&on_failures);
-        if design == 0 {
-            runner.on_preview = Some(&on_preview);
-        }
-        let asked = Asked { threads, ..asked[design].clone() };
-        let mut design_session = Session {
-            entries,
-            baseline,
-            settings,
-            asked: asked.clone(),
-            runner,
-            store: None,
-            kept_failures,
-            part,
-            stop,
-            on_event: &on_event,
-        };
-        (design, design_session.simulate(design, Role::Complete, &asked))
+        let sampling = Sampling { threads, ..sessions[design].sampling };
+        (design, Session { sampling, on_event: &on_event, ..sessions[design] }.judge(design, Role::Complete))
     };
     let is_finished = AtomicBool::new(false);
     let take = |(design, report): (usize, Option<Report>)| {

@@ -2,7 +2,6 @@
 
 pub(crate) mod analysis;
 mod baseline;
-mod best_case;
 pub(crate) mod capacity;
 pub(crate) mod compare;
 mod concurrent;
@@ -12,5 +11,4 @@ pub(crate) mod fit;
 pub(crate) mod optimize;
 pub(crate) mod replay;
 pub(crate) mod session;
-mod shared_objectives;
 pub(crate) mod stress;

@@ -9,16 +9,18 @@ use super::session::Session;
 use hadr_core::checkpoint::Role;
 use hadr_results::objective::exceeded::Exceeded;
 use hadr_results::{Candidate, CostEstimate, Evaluation, Held, Inventory, Optimization, Report, Scorecard};
-use hadr_study::{Asked, Extent};
-use std::collections::BTreeMap;
+use hadr_study::goal::names_applications;
+use hadr_study::{Extent, Failures, Scope, Screen, Screening, Sections, Times};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// About this many candidates across the range of costs get an annual estimate in any case, for the chart.
 const CHARTED: usize = 8;
 
 /// The report of the best design, or else of the one closest to passing, with all candidates.
-pub(crate) fn run(session: &mut Session, invalid: &[(String, String)]) -> Option<Report> {
+pub(crate) fn run(session: &Session, invalid: &[(String, String)]) -> Option<Report> {
     let mut search = Search::default();
-    let extent = session.runner.request.extent;
+    let extent = session.scope.extent;
+    let whole = &Session { scope: &Scope { extent: Extent::Whole, ..session.scope.clone() }, ..*session };
     // The last entry is the baseline. It is simulated on its own only if it is no candidate.
     let (reference, entries) = session.entries.split_last()?;
     let mut candidates = Vec::new();
@@ -30,7 +32,6 @@ pub(crate) fn run(session: &mut Session, invalid: &[(String, String)]) -> Option
         let inventory = entry.inventory();
         let is_on_chart = index % (entries.len() / CHARTED).max(1) == 0 || index + 1 == entries.len();
         let is_charted = extent == Extent::Whole && is_on_chart || same == Some(index);
-        session.runner.request.extent = if is_charted { Extent::Whole } else { extent };
         let could_improve = search.could_improve(&inventory) || could_lead(&entry.design.name, &inventory, &candidates);
         let is_needed = (is_charted || could_improve) && (index == 0 || !session.is_stopped());
         let mut candidate = Candidate {
@@ -40,7 +41,12 @@ pub(crate) fn run(session: &mut Session, invalid: &[(String, String)]) -> Option
             evaluation: Evaluation::Skipped,
             scorecard: Scorecard { inventory: Some(inventory), ..Scorecard::default() },
         };
-        if is_needed && let Some((evaluation, report)) = evaluate(session, index, is_charted) {
+        let evaluated = match (is_needed, is_charted) {
+            (false, _) => None,
+            (true, true) => judge(whole, index),
+            (true, false) => screen_or_judge(session, index),
+        };
+        if let Some(Evaluated { evaluation, report }) = evaluated {
             if !report.interrupted {
                 candidate.evaluation = evaluation;
                 candidate.scorecard = scorecard(&report, evaluation).titled(&entry.title);
@@ -49,15 +55,14 @@ pub(crate) fn run(session: &mut Session, invalid: &[(String, String)]) -> Option
         }
         candidates.push(candidate);
     }
-    session.runner.request.extent = Extent::Whole;
     // It takes the annual figures of failing candidates to tell which is closest to passing.
     let lacks_figures = candidates.iter().any(|candidate| candidate.evaluation == Evaluation::Failures);
     if extent != Extent::Whole && search.cheapest.is_empty() && lacks_figures && !session.is_stopped() {
-        return run(session, invalid);
+        return run(whole, invalid);
     }
     let baseline = match same {
         Some(index) => search.costs.get(&index).map(|cost| (candidates[index].scorecard.clone(), cost.clone())),
-        None => baseline(session, entries.len()),
+        None => baseline(whole, entries.len()),
     };
     let (mut baseline, baseline_cost) = baseline.unzip();
     search.compare_costs(&mut candidates, baseline_cost.as_ref());
@@ -85,68 +90,86 @@ fn could_lead(variant: &str, inventory: &Inventory, tried: &[Candidate]) -> bool
     passing.all(|passing| inventory.rank() < passing.highest_rank())
 }
 
-fn baseline(session: &mut Session, design: usize) -> Option<(Scorecard, CostEstimate)> {
-    let asked =
-        Asked { trials: Some(session.asked.trials.unwrap_or(1).min(1)), verdicts_only: true, ..session.asked.clone() };
+fn baseline(session: &Session, design: usize) -> Option<(Scorecard, CostEstimate)> {
     if session.is_stopped() {
         return None;
     }
-    let report = session.screen(design, session.role(design), &asked)?;
+    let sections = Sections { has_failback_estimate: session.sections.has_failback_estimate, ..Sections::VERDICTS };
+    let report = Session { sections, ..*session }.judge_alone(design, session.role(design))?;
     (!report.interrupted).then(|| (Scorecard::of(&report), CostEstimate::of(&report)))
 }
 
-/// None if some of the work is absent.
-fn evaluate(session: &mut Session, design: usize, is_charted: bool) -> Option<(Evaluation, Report)> {
-    let role = session.role(design);
-    // Only a candidate that got this far can pass, and a shard needs no more than that from the others.
-    if !is_charted && role != Role::Peek {
-        let skips_year = std::mem::replace(&mut session.runner.skips_year, true);
-        let screened = screen(session, design);
-        session.runner.skips_year = skips_year;
-        if let Screened::Rejected(report) = screened? {
-            return Some((Evaluation::Failures, *report));
-        }
+/// The report of a candidate, and how far it was simulated.
+struct Evaluated {
+    evaluation: Evaluation,
+    report: Report,
+}
+
+/// Judges a candidate, unless a screening rejects it. Returns none if some of the work is absent.
+fn screen_or_judge(session: &Session, design: usize) -> Option<Evaluated> {
+    // Only a judgment tells whether the miss of an application rests on guesses.
+    let has_applications = names_applications(&session.entries[design].design.scenario);
+    // A shard needs to know only which of the other shards' candidates pass.
+    if !has_applications
+        && session.role(design) != Role::Peek
+        && let Screened::Rejected(report) = screen(session, design)?
+    {
+        return Some(Evaluated { evaluation: Evaluation::Failures, report: *report });
     }
-    let report = session.simulate(design, role, &session.asked.clone())?;
-    Some((if session.runner.ends_after_failures(&report) { Evaluation::Failures } else { Evaluation::Full }, report))
+    judge(session, design)
+}
+
+/// Returns none if some of the work is absent.
+fn judge(session: &Session, design: usize) -> Option<Evaluated> {
+    let report = session.judge(design, session.role(design))?;
+    let is_missed = report.objectives.iter().any(|one| one.verdict == Held::Missed && !one.is_annual());
+    let has_ended_early = session.scope.extent != Extent::Whole && is_missed && report.sampling.is_empty();
+    Some(Evaluated { evaluation: if has_ended_early { Evaluation::Failures } else { Evaluation::Full }, report })
 }
 
 enum Screened {
-    /// With the report of the test that has rejected it.
+    /// The candidate cannot pass, as this report shows.
     Rejected(Box<Report>),
     MayPass,
 }
 
-/// Simulates single failures and incidents, the cheapest test first, until one rejects the design. None if some of the
-/// work is absent.
-fn screen(session: &mut Session, design: usize) -> Option<Screened> {
-    let ends_when_missed = session.runner.request.extent != Extent::Whole;
-    let mut simulate = |trials: u32, only: Option<String>| {
-        let asked = Asked { trials: Some(trials), only, verdicts_only: true, ..session.asked.clone() };
-        session.screen(design, session.role(design), &asked)
-    };
-    let mean_times = simulate(0, None)?;
-    if is_blocked(&mean_times, |_| false) {
-        return Some(Screened::Rejected(mean_times.into()));
+/// Simulates single failures and incidents, the cheapest test first, until one rejects the design. Returns none if some
+/// of the work is absent.
+fn screen(session: &Session, design: usize) -> Option<Screened> {
+    let mean_times = session.screen(design, Failures::Listed, &Screen::new(Times::Mean))?;
+    let has_miss = mean_times.misses().next().is_some();
+    if are_misses_confirmed(&mean_times, session, design)? {
+        let report = session.report_of(design, mean_times);
+        if has_miss || Scorecard::of(&report).has_unjudged_overload() {
+            return Some(Screened::Rejected(report.into()));
+        }
     }
-    // A skewed distribution can meet an objective although its mean does not, so random trials must confirm a miss.
-    if let Some(missed) = mean_times.objectives.iter().find(|objective| objective.verdict == Held::Missed)
-        && is_blocked(&simulate(1, missed.when.clone())?, |held| held == Held::Missed)
-    {
-        return Some(Screened::Rejected(mean_times.into()));
-    }
-    if ends_when_missed {
+    // Such a judgment ends at its first miss, and so costs no more than a screening.
+    if session.scope.extent != Extent::Whole {
         return Some(Screened::MayPass);
     }
-    let sampled = simulate(1, None)?;
-    Some(if is_blocked(&sampled, |_| true) { Screened::Rejected(sampled.into()) } else { Screened::MayPass })
+    let sampled = session.screen(design, Failures::Listed, &Screen::new(Times::Random))?;
+    let report = session.report_of(design, sampled);
+    let scorecard = Scorecard::of(&report);
+    let is_ruled_out = scorecard.has_unjudged_overload() || scorecard.unmet().any(|objective| !objective.is_annual());
+    Some(if is_ruled_out { Screened::Rejected(report.into()) } else { Screened::MayPass })
 }
 
-/// Whether an overload, or an unmet objective with a verdict that `counts`, rules a design out in any year.
-fn is_blocked(report: &Report, counts: impl Fn(Held) -> bool) -> bool {
-    let scorecard = Scorecard::of(report);
-    scorecard.has_unjudged_overload()
-        || scorecard.unmet().any(|objective| !objective.is_annual() && counts(objective.verdict))
+/// Whether random trials miss each objective that mean times miss. A skewed distribution can meet an objective although
+/// its mean does not. Returns none if some of the work is absent.
+fn are_misses_confirmed(mean_times: &Screening, session: &Session, design: usize) -> Option<bool> {
+    let mut confirmed = BTreeSet::new();
+    for miss in mean_times.misses() {
+        if !confirmed.contains(&miss.name) {
+            let failures = miss.when.clone().map_or(Failures::Listed, Failures::Only);
+            let sampled = session.screen(design, failures, &Screen::new(Times::Random))?;
+            confirmed.extend(sampled.misses().map(|objective| objective.name.clone()));
+        }
+        if !confirmed.contains(&miss.name) {
+            return Some(false);
+        }
+    }
+    Some(true)
 }
 
 /// An objective of the baseline that a candidate does not meet takes the place of its own.

@@ -3,14 +3,15 @@
 use super::analysis::{Analysis, Designs};
 use hadr_results::Report;
 use hadr_results::failure::replay::ComparedDesign;
+use hadr_study::Replay;
 
 /// A study with more designs has a replay only of its first.
 const DESIGNS: usize = 12;
 
-/// Whether every design of a study gets a replay.
-pub(crate) fn covers_all(analysis: &Analysis, designs: &Designs) -> bool {
+/// Returns what the reader of a study can replay. With [`Replay::Any`], the other designs get a replay too.
+pub(crate) fn of_first_design(analysis: &Analysis, designs: &Designs) -> Replay {
     let compares = matches!(analysis, Analysis::Run | Analysis::Against(_) | Analysis::Compare(_) | Analysis::Sweep(_));
-    compares && designs.entries.len() <= DESIGNS
+    if compares && designs.entries.len() <= DESIGNS { Replay::Any } else { Replay::Listed }
 }
 
 /// Moves the replay of `other`, which must still have its timelines, into `first`.

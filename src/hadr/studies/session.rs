@@ -1,38 +1,19 @@
-//! Simulates the designs of one study, with its options, callbacks and work directory.
+//! Has the designs of one study judged, with its options, callbacks and work directory.
 
 use super::analysis::Entry;
 use super::baseline::Baseline;
 use super::event::Event;
-use super::explain::Simulator;
 use crate::model::reported_settings;
 use hadr_core::checkpoint::{Checkpoint, Role, Shard, Store};
-use hadr_results::estate::withhold_unproven_passes;
 use hadr_results::failure::overload::PoolOverload;
+use hadr_results::objective::decision::Measured;
 use hadr_results::objective::note::Note;
-use hadr_results::report::standing::Standing;
 use hadr_results::{Report, Verdict};
 use hadr_scenario::{Design, Setting};
 use hadr_study::standing::unjudged_overload;
-use hadr_study::{Asked, Runner};
-use serde::{Deserialize, Serialize};
+use hadr_study::{Failures, Judge, Memo, Reuse, Sampling, Scope, Screen, Screening, Sections, SharedBaseline};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
-
-/// The options that affect a result.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct Options {
-    pub seed: Option<u64>,
-    pub trials: Option<u32>,
-    pub trial: Option<u32>,
-    pub only: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub replay: Option<String>,
-    pub skips_year: bool,
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub skips_pairs: bool,
-    /// Seconds.
-    pub matters: Option<f64>,
-}
 
 /// How much of a study this process does.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -42,16 +23,33 @@ pub(crate) enum Part {
     Merge,
 }
 
+/// The results that the designs of a study have in common.
+#[derive(Clone, Copy)]
+pub(crate) enum Shared<'a> {
+    Nothing,
+    /// See [`Reuse::Incidents`].
+    Incidents(&'a Memo),
+    /// See [`Reuse::Inputs`]. `kept_failures` has an entry for each design, or is empty if each is judged only once.
+    Inputs {
+        baseline: &'a SharedBaseline,
+        kept_failures: &'a [OnceLock<Report>],
+    },
+}
+
+/// One study of some designs. A copy with other fields judges them in another way.
+#[derive(Clone, Copy)]
 pub(crate) struct Session<'a> {
     pub entries: &'a [Entry],
     pub baseline: Option<&'a Baseline>,
     /// The values that override the file in all designs.
     pub settings: &'a [Setting],
-    pub asked: Asked,
-    pub runner: Runner<'a>,
+    pub sampling: Sampling,
+    pub scope: &'a Scope,
+    pub sections: Sections,
+    /// The method of a study whose reader wants only figures. Its reports have no pass.
+    pub screen: Option<&'a Screen>,
+    pub shared: Shared<'a>,
     pub store: Option<&'a Store>,
-    /// By design: see `Runner::kept_failures`. Empty if each is run once.
-    pub kept_failures: &'a [OnceLock<Report>],
     pub part: Part,
     pub stop: &'a AtomicBool,
     pub on_event: &'a (dyn Fn(Event) + Sync),
@@ -62,7 +60,7 @@ impl<'a> Session<'a> {
         self.stop.load(Relaxed)
     }
 
-    /// What this process does for a design.
+    /// Returns what this process does for a design.
     pub fn role(&self, design: usize) -> Role {
         match self.part {
             Part::Merge => Role::Merge,
@@ -76,95 +74,118 @@ impl<'a> Session<'a> {
         self.store.map(|store| Checkpoint { store, role, design, alternative: 0 })
     }
 
-    /// Simulates a design, and judges it by the baseline's objectives too. None if some of its work is absent.
-    pub fn simulate(&mut self, design: usize, role: Role, asked: &Asked) -> Option<Report> {
-        self.if_complete(|session| {
-            let mut report = session.run(design, role, asked);
-            session.hold_to_baseline(design, asked, &mut report);
+    /// Judges a design by its own objectives, and by those of the baseline. Returns none if some of its work is absent.
+    pub fn judge(&self, design: usize, role: Role) -> Option<Report> {
+        self.if_complete(|| {
+            let mut report = self.report(design, role);
+            self.hold_to_baseline(design, role, &mut report);
             report
         })
     }
 
-    /// `simulate` with only the design's own objectives.
-    pub fn screen(&mut self, design: usize, role: Role, asked: &Asked) -> Option<Report> {
-        self.if_complete(|session| session.run(design, role, asked))
+    /// Judges a design only by its own objectives. Returns none if some of its work is absent.
+    pub fn judge_alone(&self, design: usize, role: Role) -> Option<Report> {
+        self.if_complete(|| self.report(design, role))
     }
 
-    fn if_complete(&mut self, work: impl FnOnce(&mut Self) -> Report) -> Option<Report> {
-        let store = self.store;
-        let absent = || store.map(|store| store.findings().absent);
-        let before = absent();
-        let report = work(self);
-        (absent() == before).then_some(report)
+    /// Screens some failures of a design. Returns none if some of its work is absent.
+    pub fn screen(&self, design: usize, failures: Failures, screen: &Screen) -> Option<Screening> {
+        let scope = Scope { pairs: self.scope.pairs, extent: self.scope.extent, ..Scope::of_failures(failures) };
+        let sections = Sections { has_percentiles: self.sections.has_percentiles, ..Sections::VERDICTS };
+        let work = |judge: Judge| judge.screen(&self.entries[design].design, &scope, sections, screen);
+        self.if_complete(|| self.with_judge(design, self.role(design), work))
     }
 
-    fn run(&mut self, design: usize, role: Role, asked: &Asked) -> Report {
-        let entry = &self.entries[design];
-        (self.on_event)(Event::Design { title: &entry.title, number: design + 1, of: self.entries.len() });
-        self.runner.checkpoint = self.checkpoint(design, role);
-        self.runner.kept_failures = self.kept_failures.get(design);
-        self.runner.changes_limit = entry.settings.iter().any(|setting| setting.is_limit(&entry.design.scenario));
-        let mut report = self.runner.run(&entry.design, asked);
-        report.settings = reported_settings(self.settings);
-        self.runner.on_preview = None;
-        self.judge_applications(&mut report, &entry.design, asked);
-        if let Some(baseline) = self.baseline {
-            let overload = unjudged_overload(&entry.design.scenario, &report);
-            let leaves_out = baseline.left_out_of(&entry.design.scenario);
-            let missing_hazards = baseline.missing_hazards(&entry.design.scenario);
-            let highest_overload = PoolOverload::all(&report).into_iter().next();
-            let is_unproven = |verdict: &Verdict| verdict.notes.iter().any(|one| matches!(one, Note::Unproven { .. }));
-            let conditional = report.objectives.iter().filter(|one| report.is_conditional(one) || is_unproven(one));
-            let conditional = conditional.map(|verdict| verdict.name.clone()).collect();
-            let standing = &mut report.standing;
-            *standing = Standing {
-                overload,
-                highest_overload,
-                conditional,
-                leaves_out,
-                missing_hazards,
-                ..std::mem::take(standing)
-            };
-            report.interrupted |= self.is_stopped();
+    /// Returns the report of a screening, as it is shown beside those of other designs.
+    pub fn report_of(&self, design: usize, screening: Screening) -> Report {
+        let mut screened = Vec::new();
+        for objective in &screening.figures().objectives {
+            if screening.measured(&objective.name) == Measured::WithinLimit {
+                screened.push(objective.name.clone());
+            }
         }
+        let mut report = screening.into_report();
+        report.standing.screened = screened;
+        self.add_standing(design, &mut report);
         report
     }
 
-    /// Tells the certain verdicts on applications from the others. Every design of every study passes through here, so
-    /// that none is compared or chosen by an unproven pass.
-    fn judge_applications(&self, report: &mut Report, design: &Design, asked: &Asked) {
-        let simulator = Simulator {
-            asked: Asked { trial: None, ..asked.clone() },
-            covers_sites: false,
-            skips_year: true,
-            skips_percentiles: true,
-            stop: self.stop,
-            on_progress: &|_| {},
-            on_event: &|_| {},
-        };
-        // This changes the verdict of no objective.
-        if !asked.verdicts_only {
-            simulator.qualify_misses(report, design);
-        }
-        simulator.add_former_misses(report, design);
-        withhold_unproven_passes(report);
+    fn if_complete<T>(&self, work: impl FnOnce() -> T) -> Option<T> {
+        let absent_before = self.absent_blocks();
+        let result = work();
+        (self.absent_blocks() == absent_before).then_some(result)
     }
 
-    /// Follows `run` for the same design.
-    fn hold_to_baseline(&self, design: usize, asked: &Asked, report: &mut Report) {
+    fn absent_blocks(&self) -> u64 {
+        self.store.map_or(0, |store| store.findings().absent)
+    }
+
+    fn report(&self, number: usize, role: Role) -> Report {
+        let design = &self.entries[number].design;
+        let mut report = self.with_judge(number, role, |judge| match self.screen {
+            Some(screen) => judge.screen(design, self.scope, self.sections, screen).into_report(),
+            None => judge.judge(design, self.scope, self.sections).into_report(),
+        });
+        self.add_standing(number, &mut report);
+        report
+    }
+
+    /// Announces a design, and does some work with the judge for it.
+    fn with_judge<T>(&self, design: usize, role: Role, work: impl FnOnce(Judge) -> T) -> T {
+        let on_event = self.on_event;
+        on_event(Event::Design { title: &self.entries[design].title, number: design + 1, of: self.entries.len() });
+        let on_progress = |progress| on_event(Event::Progress(progress));
+        let on_failures = |report: &Report| on_event(Event::Failures(report));
+        let on_preview = |report: &Report| on_event(Event::Preview(report));
+        let judge = Judge::new(self.sampling, self.stop)
+            .on_progress(&on_progress)
+            .on_failures(&on_failures)
+            .saving_to(self.checkpoint(design, role))
+            .reusing(self.reuse(design));
+        work(if design == 0 { judge.on_preview(&on_preview) } else { judge })
+    }
+
+    fn reuse(&self, design: usize) -> Reuse<'a> {
+        match self.shared {
+            Shared::Nothing => Reuse::Nothing,
+            Shared::Incidents(memo) => Reuse::Incidents(memo),
+            Shared::Inputs { baseline, kept_failures } => {
+                let entry = &self.entries[design];
+                let changes_limit = entry.settings.iter().any(|setting| setting.is_limit(&entry.design.scenario));
+                Reuse::Inputs { baseline, changes_limit, kept_failures: kept_failures.get(design) }
+            }
+        }
+    }
+
+    /// Adds the settings of the study, and what it knows about a design that competes with others.
+    fn add_standing(&self, design: usize, report: &mut Report) {
+        report.settings = reported_settings(self.settings);
         let Some(baseline) = self.baseline else { return };
+        let scenario = &self.entries[design].design.scenario;
+        let conditional = report.objectives.iter().filter(|one| report.is_conditional(one) || is_unproven(one));
+        report.standing.conditional = conditional.map(|verdict| verdict.name.clone()).collect();
+        report.standing.overload = unjudged_overload(scenario, report);
+        report.standing.highest_overload = PoolOverload::all(report).into_iter().next();
+        report.standing.leaves_out = baseline.left_out_of(scenario);
+        report.standing.missing_hazards = baseline.missing_hazards(scenario);
+        report.interrupted |= self.is_stopped();
+    }
+
+    /// Adds to the report of a design its verdicts by the objectives of the baseline, if those differ from its own.
+    fn hold_to_baseline(&self, design: usize, role: Role, report: &mut Report) {
+        let Some(baseline) = self.baseline else { return };
+        let aside = Judge::new(self.sampling, self.stop);
         let Some(imposed) = baseline.imposed_on(&self.entries[design].design) else {
-            let escaped = baseline.escaped_in(report, asked, self.stop);
+            let escaped = baseline.escaped_in(report, &aside);
             report.standing.add_left_out(escaped);
             report.interrupted |= self.is_stopped();
             return;
         };
-        let mut judged = self.runner.judge_again(&imposed, asked);
-        self.judge_applications(&mut judged, &imposed, asked);
+        let mut judged = self.judge_imposed(&imposed, self.checkpoint(design, role));
         let overload = unjudged_overload(&imposed.scenario, &judged);
 
         let standing = &mut report.standing;
-        standing.add_left_out(baseline.escaped_in(&judged, asked, self.stop));
+        standing.add_left_out(baseline.escaped_in(&judged, &aside));
         standing.baseline_objectives = baseline.verdicts(&judged.objectives);
         standing.missing_hazards.extend(baseline.missing_hazards(&imposed.scenario));
         standing.overload = standing.overload.take().or(overload);
@@ -173,4 +194,20 @@ impl<'a> Session<'a> {
         report.unsettled.append(&mut judged.unsettled);
         report.add_exceeded(judged.exceeded.iter().cloned());
     }
+
+    /// Judges a design that has been given the objectives of the baseline.
+    fn judge_imposed(&self, imposed: &Design, checkpoint: Option<Checkpoint>) -> Report {
+        // This work is saved after that of the design itself and of its uncertain inputs.
+        let alternative = 1 + imposed.guesses.len();
+        let checkpoint = checkpoint.map(|checkpoint| Checkpoint { alternative, ..checkpoint });
+        let on_progress = |progress| (self.on_event)(Event::Progress(progress));
+        let judge = Judge::new(self.sampling, self.stop).on_progress(&on_progress).saving_to(checkpoint);
+        let failures = if self.scope.failures.is_only_one() { self.scope.failures.clone() } else { Failures::Listed };
+        let scope = Scope { failures, pairs: self.scope.pairs, year: self.scope.year, ..Scope::default() };
+        judge.judge(imposed, &scope.with_year_if_needed(&imposed.scenario), Sections::VERDICTS).into_report()
+    }
+}
+
+fn is_unproven(verdict: &Verdict) -> bool {
+    verdict.notes.iter().any(|note| matches!(note, Note::Unproven { .. }))
 }

@@ -3,8 +3,9 @@
 //! Without `restore.start_empty`, the outage after a loss of all data lasts until its trial ends. While such losses are
 //! rare, their part of the downtime is therefore in proportion to the horizon.
 
+use crate::Scorecard;
+use crate::objective::decision::Measured;
 use crate::report::standing::EndlessOutage;
-use crate::{Held, Scorecard};
 use hadr_core::seconds::YEAR;
 
 /// The shortest and the longest time for which a system is usually planned, in seconds.
@@ -43,7 +44,7 @@ fn passes_at(design: &Scorecard, horizon: f64) -> bool {
     for verdict in &mut design.objectives {
         if let Some(part) = outage.parts.get(&verdict.name) {
             let value = verdict.value + part * (horizon / outage.horizon - 1.0);
-            verdict.verdict = Held::of_interval((value, value), verdict.limit);
+            verdict.measure(Measured::exactly(value <= verdict.limit));
         }
     }
     design.passes()

@@ -26,13 +26,15 @@ pub struct Point {
     pub figure: Figure,
     /// The objective that judged the figure.
     pub objective: Option<Verdict>,
+    /// The verdict by the baseline's objective on this figure, for a design that has no such objective itself.
+    pub by_baseline: Option<Held>,
     /// See `Scorecard::accepts_overload`.
     accepts_overload: bool,
 }
 
 impl Point {
     fn new(figure: Figure) -> Self {
-        Self { figure, objective: None, accepts_overload: false }
+        Self { figure, objective: None, by_baseline: None, accepts_overload: false }
     }
 
     /// Without an objective, a utilization is judged against the capacity.
@@ -149,8 +151,11 @@ impl Series {
         // Another design may have the same downtime without an objective for it.
         for series in all.iter_mut().filter(|series| series.measure.is_annual()) {
             let plain = Self::of_downtime(designs, series.measure.clone());
-            for (point, plain) in series.points.iter_mut().zip(plain.points) {
-                *point = point.take().or(plain);
+            let name = series.name().cloned();
+            for ((point, plain), design) in series.points.iter_mut().zip(plain.points).zip(designs) {
+                let imposed = design.standing.baseline_objectives.iter().find(|one| Some(&one.name) == name.as_ref());
+                let by_baseline = imposed.map(|objective| objective.verdict);
+                *point = point.take().or(plain.map(|plain| Point { by_baseline, ..plain }));
             }
         }
         all

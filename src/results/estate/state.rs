@@ -11,6 +11,7 @@ use super::recoveries::Recoveries;
 use super::topics::Topic;
 use crate::failure::schedule::BestCase;
 use crate::failure::topology::{Caller, DependencyKind};
+use crate::objective::decision::{self, Measured, decide};
 use crate::report::declared::{Declared, Guess};
 use crate::report::doubts::with_callers;
 use crate::{Held, Metric, Report, Verdict};
@@ -229,8 +230,8 @@ impl TargetResult {
             Held::Untested => (State::Grey, None),
         };
         self.state = if reservation.is_some() { State::Amber } else { state };
-        if self.verdict == Held::Met && reservation.is_some() {
-            self.verdict = Held::Undecided;
+        if reservation.is_some() {
+            self.verdict = decide(Measured::behind(self.verdict), &[decision::Doubt::GuessedPass]);
         }
         self.reservation = reservation;
     }

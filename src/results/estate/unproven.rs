@@ -1,17 +1,25 @@
-//! Makes an objective undecided if one of its applications passes only with a guess or a questioned cell.
+//! The verdicts on a list of applications that rest on a guess or a questioned cell.
 
 use super::application::TargetResult;
 use super::state::applications_of;
+use crate::objective::decision::Doubt;
 use crate::objective::note::Note;
+use crate::report::ruling::{Objection, Part};
 use crate::report::subjects::is_estate;
 use crate::{Held, Metric, Report};
 use std::collections::BTreeSet;
 
-/// A study applies it to each design. The search for a fix does so last, since it must tell such a pass from a miss.
-pub fn withhold_unproven_passes(report: &mut Report) {
+/// Objects to the verdicts that a guess or a questioned cell could reverse. The report must have its best cases.
+pub fn object_to_guesses(report: &mut Report) -> Vec<Objection> {
     if !is_estate(report) {
-        return;
+        return Vec::new();
     }
+    unproven_passes(report)
+}
+
+/// Objects to the pass of each unproven application, and to that of its objective, which names them in a note.
+fn unproven_passes(report: &mut Report) -> Vec<Objection> {
+    let mut objections = Vec::new();
     let (mut by_rto, mut by_rpo) = (BTreeSet::new(), BTreeSet::new());
     // A provider's own RTO is untested, and would hide the verdict on its wait for what it needs.
     let judged = Vec::from_iter(report.objectives.iter().filter(|objective| objective.verdict != Held::Untested));
@@ -23,22 +31,22 @@ pub fn withhold_unproven_passes(report: &mut Report) {
             by_rpo.insert(application.name);
         }
     }
-    for objective in &mut report.objectives {
+    for (number, objective) in report.objectives.iter_mut().enumerate() {
         let unproven = if objective.metric == Metric::DataLost { &by_rpo } else { &by_rto };
         let mut services = Vec::new();
-        for figure in &mut objective.services {
+        let mut parts = vec![Part::Whole];
+        for (position, figure) in objective.services.iter().enumerate() {
             if figure.verdict == Held::Met && unproven.contains(&figure.service) {
-                figure.verdict = Held::Undecided;
+                parts.push(Part::Service(position));
                 services.push(figure.service.clone());
             }
         }
         if services.is_empty() {
             continue;
         }
-        if objective.verdict == Held::Met {
-            objective.verdict = Held::Undecided;
-        }
+        objections.extend(Objection::to_parts(number, &parts, Doubt::GuessedPass));
         let notes = objective.notes.iter().cloned().chain([Note::Unproven { services }]).collect();
         objective.set_notes(notes);
     }
+    objections
 }

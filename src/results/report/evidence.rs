@@ -1,13 +1,17 @@
 //! A real test outranks a prediction: a measured figure above its target misses the objective, whatever is simulated.
 
 use super::declared::stated_zero;
+use super::ruling::{Objection, Part};
 use crate::ServiceFigure;
+use crate::objective::decision::Doubt;
 use crate::objective::note::Note;
 use crate::{Held, Report};
 use hadr_scenario::Scenario;
 
-/// Call this once the conditions are settled. The `value` of each verdict stays the simulated one.
-pub fn apply(report: &mut Report, scenario: &Scenario) {
+/// Objects to each objective that a real test has missed, and notes that test. The conditions must be settled. The `value`
+/// of each verdict stays the simulated one.
+pub fn object(report: &mut Report, scenario: &Scenario) -> Vec<Objection> {
+    let mut objections = Vec::new();
     super::doubts::add_conditions(report, scenario);
     for number in 0..report.objectives.len() {
         let verdict = report.objectives[number].clone();
@@ -30,20 +34,24 @@ pub fn apply(report: &mut Report, scenario: &Scenario) {
             figures.extend(objective.subjects().into_iter().map(unjudged));
         }
         let mut notes = Vec::new();
+        let mut parts = vec![Part::Whole];
         for miss in misses {
-            for figure in figures.iter_mut().filter(|figure| is_same_service(&figure.service, miss.service)) {
-                figure.verdict = Held::Missed;
+            for (position, figure) in figures.iter().enumerate() {
+                if is_same_service(&figure.service, miss.service) {
+                    parts.push(Part::Service(position));
+                }
             }
             let date = miss.date.map(String::from);
             notes.push(Note::MissedInTest { subject: miss.service.into(), measured: miss.seconds, date });
         }
         notes.extend_from_slice(&verdict.notes);
-        report.objectives[number].verdict = Held::Missed;
+        objections.extend(Objection::to_parts(number, &parts, Doubt::MissedInTest));
         report.objectives[number].services = figures;
         report.objectives[number].set_notes(notes);
         // No guess can reverse this miss, and the conditions of a pass no longer apply.
         report.objectives[number].set_conditions(Vec::new());
     }
+    objections
 }
 
 /// An objective that names one `in_each` has a single figure for all its services.

@@ -1,76 +1,77 @@
 //! The effect of uncertain inputs on the figures and verdicts of a report.
 
+use super::ruling::{Objection, Part};
+use crate::objective::decision::Doubt;
 use crate::objective::note::Note;
 use crate::{Held, Report, Row, Verdict};
 use hadr_core::ordering::CollectTree;
 use std::collections::BTreeSet;
 
-impl Report {
-    /// Records the effect of uncertain inputs. `guesses` are reports of the same design with other values of those
-    /// inputs.
-    ///
-    /// Sets [`Row::inputs`] where the range is wider than the confidence interval, and makes a verdict inconclusive if
-    /// any of the reports disagrees with it.
-    #[doc(alias = "uncertain inputs")]
-    pub fn rest_on(&mut self, guesses: &[Self]) {
-        if guesses.is_empty() {
-            return;
+/// Objects to each verdict that other values of the uncertain inputs change. `guesses` are the reports for those values.
+///
+/// It also sets [`Row::inputs`] where their range is wider than the confidence interval.
+pub fn object(report: &mut Report, guesses: &[Report]) -> Vec<Objection> {
+    let mut objections = Vec::new();
+    if guesses.is_empty() {
+        return objections;
+    }
+    add_ranges(report, guesses);
+    for (number, verdict) in report.objectives.iter_mut().enumerate() {
+        let others: Vec<&Verdict> = guesses.iter().filter_map(|guess| guess.objectives.get(number)).collect();
+        let parts = changed_parts(verdict, &others);
+        if parts.contains(&Part::Whole) {
+            verdict.set_notes(vec![Note::UncertainInputs]);
         }
-        // Summaries that were read describe the verdicts as they were.
-        self.summaries = Default::default();
-        // Other inputs may make other double failures, instances or times of the week the worst.
-        let mut unmatched = BTreeSet::new();
-        for guess in guesses {
-            let simulated: BTreeSet<&str> = guess.losses.iter().map(|failure| &*failure.name).collect_tree();
-            let missing =
-                self.losses.iter().filter(|failure| failure.is_sequence() || !simulated.contains(&*failure.name));
-            unmatched.extend(missing.map(|failure| &*failure.name));
-        }
-        for row in self.rows.iter_mut().filter(|row| row.because.is_none() && !unmatched.contains(&*row.when)) {
-            row.inputs = input_range(row, guesses, |_, other| other);
-        }
-        for row in self.elapsed.iter_mut().filter(|row| row.because.is_none()) {
-            row.inputs = input_range(row, guesses, Report::elapsed);
-        }
-        for risk in &mut self.data_risks {
-            risk.rest_on(guesses);
-        }
-        for (number, verdict) in self.objectives.iter_mut().enumerate() {
-            let others: Vec<&Verdict> = guesses.iter().filter_map(|guess| guess.objectives.get(number)).collect();
-            doubt_verdict(verdict, &others);
-            doubt_services(verdict, &others);
-        }
+        objections.extend(Objection::to_parts(number, &parts, Doubt::UncertainInputs));
+    }
+    objections
+}
+
+fn add_ranges(report: &mut Report, guesses: &[Report]) {
+    // Other inputs may make other double failures, instances or times of the week the worst.
+    let mut unmatched = BTreeSet::new();
+    for guess in guesses {
+        let simulated: BTreeSet<&str> = guess.losses.iter().map(|failure| &*failure.name).collect_tree();
+        let missing =
+            report.losses.iter().filter(|failure| failure.is_sequence() || !simulated.contains(&*failure.name));
+        unmatched.extend(missing.map(|failure| &*failure.name));
+    }
+    for row in report.rows.iter_mut().filter(|row| row.because.is_none() && !unmatched.contains(&*row.when)) {
+        row.inputs = input_range(row, guesses, |_, other| other);
+    }
+    for row in report.elapsed.iter_mut().filter(|row| row.because.is_none()) {
+        row.inputs = input_range(row, guesses, Report::elapsed);
+    }
+    for risk in &mut report.data_risks {
+        risk.rest_on(guesses);
     }
 }
 
-/// `others` are the verdicts on the same objective with other inputs.
-fn doubt_verdict(verdict: &mut Verdict, others: &[&Verdict]) {
-    for failure in &mut verdict.failures {
+/// Returns the parts of an objective that have another verdict in one of the `others`. Those may not tell its services
+/// apart, and then count for each of them if the whole is inconclusive.
+fn changed_parts(verdict: &Verdict, others: &[&Verdict]) -> Vec<Part> {
+    let mut parts = Vec::new();
+    let has_changed = others.iter().any(|other| other.verdict != verdict.verdict);
+    if has_changed {
+        parts.push(Part::Whole);
+    }
+    for failure in &verdict.failures {
         let mut same = others.iter().flat_map(|other| &other.failures).filter(|other| other.when == failure.when);
         if same.any(|other| other.verdict != failure.verdict) {
-            failure.verdict = Held::Undecided;
+            parts.push(Part::Failure(failure.when.clone()));
         }
     }
-    if others.iter().any(|other| other.verdict != verdict.verdict) {
-        verdict.verdict = Held::Undecided;
-        verdict.set_notes(vec![Note::UncertainInputs]);
-    }
-}
-
-/// Makes the verdict on a service inconclusive if other inputs change it, or change that of a list without telling its
-/// services apart.
-fn doubt_services(verdict: &mut Verdict, others: &[&Verdict]) {
-    for whole in others {
-        for (position, figure) in verdict.services.iter_mut().enumerate() {
-            let differs = match whole.services.get(position) {
-                Some(other) => other.verdict != figure.verdict,
-                None => verdict.verdict == Held::Undecided && whole.verdict != figure.verdict,
-            };
-            if differs {
-                figure.verdict = Held::Undecided;
-            }
+    let is_inconclusive = has_changed || verdict.verdict == Held::Undecided;
+    for (position, figure) in verdict.services.iter().enumerate() {
+        let differs = others.iter().any(|whole| match whole.services.get(position) {
+            Some(other) => other.verdict != figure.verdict,
+            None => is_inconclusive && whole.verdict != figure.verdict,
+        });
+        if differs {
+            parts.push(Part::Service(position));
         }
     }
+    parts
 }
 
 /// The range of a total over other inputs, if it is wider than the confidence interval. `counterpart` maps the same row

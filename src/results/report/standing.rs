@@ -20,6 +20,10 @@ pub struct Standing {
     /// The objectives whose verdicts have conditions. They are only shown, and rule out no design.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub conditional: Vec<String>,
+    /// The objectives of a rejected candidate whose figures are within their limits. They are inconclusive, since it was
+    /// only screened.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub screened: Vec<String>,
     /// Of an estate: the applications that miss a target.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failing_applications: Option<Vec<String>>,

@@ -5,13 +5,15 @@
 //! partitions fall unevenly. A tie goes to the active side, which so keeps its votes ahead.
 
 use super::reading::Reading;
-use crate::{Asked, Request, Runner};
+use crate::execution::scope::{Failures, Scope};
+use crate::execution::screen::{Screen, Times};
+use crate::execution::sections::Sections;
+use crate::judge::Judge;
 use hadr_core::sorted::SortedMap;
 use hadr_results::Held;
 use hadr_scenario::model::Objective;
 use hadr_scenario::{Design, Setting};
 use std::cell::RefCell;
-use std::sync::atomic::AtomicBool;
 
 /// A lower load is below this share of the other one.
 const IMPROVEMENT: f64 = 0.999;
@@ -20,8 +22,7 @@ const IMPROVEMENT: f64 = 0.999;
 pub(super) struct SideProbe<'a> {
     /// Utilization objectives for this group alone, each with its name.
     pub limits: Vec<(String, Objective)>,
-    pub asked: Asked,
-    pub stop: &'a AtomicBool,
+    pub judge: Judge<'a>,
     /// The results of `worst_ratio`, by the value of `instances`.
     pub known: RefCell<SortedMap<String, Option<f64>>>,
 }
@@ -46,9 +47,9 @@ impl SideProbe<'_> {
         design.guesses.clear();
         design.scenario.objectives = self.limits.iter().cloned().collect();
         design.scenario.serve_all_users();
-        let request = Request { is_covered_only: true, ..Request::default() };
-        let report = Runner { skips_year: true, request, ..Runner::new(self.stop) }.run(&design, &self.asked);
-        let tested = report.objectives.iter().filter(|verdict| verdict.verdict != Held::Untested);
+        let scope = Scope::of_failures(Failures::Covered);
+        let screening = self.judge.screen(&design, &scope, Sections::VERDICTS, &Screen::new(Times::Mean));
+        let tested = screening.figures().objectives.iter().filter(|verdict| verdict.verdict != Held::Untested);
         tested.map(|verdict| Reading::of(verdict).ratio()).reduce(f64::max)
     }
 }

@@ -7,6 +7,7 @@ use super::challenge::{Challenge, Inquiry, Pass, Test};
 use super::evidence::{Evidence, counts_for};
 use super::ignored::{self, Warning};
 use crate::execution::context::Context;
+use crate::execution::scope::Failures;
 use crate::failures::case::Case;
 use crate::failures::script::Action;
 use crate::goal::Goal;
@@ -60,9 +61,9 @@ fn examine(passes: &mut [Pass], inquiry: &Inquiry) {
 fn find<'a>(inquiry: &Inquiry<'a>) -> Vec<IdleWait<'a>> {
     let Inquiry { evidence, awaited, verdicts, .. } = *inquiry;
     let plan = evidence.study.context.plan;
-    let is_narrowed = plan.request.is_covered_only || evidence.study.scenario.is_list_without_rates();
-    let has_all_failures = plan.asked.only.is_none() && !is_narrowed;
-    if !has_all_failures || plan.asked.trial.is_some() {
+    let is_narrowed = plan.scope.failures == Failures::Covered || evidence.study.scenario.is_list_without_rates();
+    let has_all_failures = !plan.scope.failures.is_only_one() && !is_narrowed;
+    if !has_all_failures || plan.trial.is_some() {
         return Vec::new();
     }
     let mut open = waits::of(evidence.design);

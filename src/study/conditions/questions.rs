@@ -33,8 +33,8 @@ pub(crate) fn settle(report: &mut Report, design: &Design) {
     }
 }
 
-/// For a report that is shown before its annual estimate, and so must show no pass that `settle` takes back.
-pub(crate) fn withhold_early_passes(report: &mut Report, design: &Design) {
+/// Settles only the open questions, for a report of failures whose reasons have no located keys.
+pub(crate) fn settle_questions(report: &mut Report, design: &Design) {
     let mut lines = Lines::new();
     for number in 0..report.objectives.len() {
         if report.objectives[number].conditions.is_some() {
@@ -62,9 +62,6 @@ fn apply(number: usize, mut conditions: Vec<Remark>, report: &mut Report, design
         if let Some(assumption) = report.assumed.iter_mut().find(|assumption| assumption.path == condition.key) {
             assumption.decides = true;
         }
-    }
-    for question in conditions.iter().filter(|condition| !condition.is_guess()) {
-        withhold_pass(number, question, report);
     }
     report.objectives[number].set_conditions(conditions);
 }
@@ -124,23 +121,4 @@ fn answers(question: &OpenQuestion, objective: &str, design: &Design, lines: &mu
         answers.push(Answer { path: setting.path, value: setting.value, paste });
     }
     answers
-}
-
-/// Makes an objective inconclusive, and with it its services and the failure that a question names.
-fn withhold_pass(number: usize, question: &Remark, report: &mut Report) {
-    let failure = report.losses.iter().find(|failure| question.failure() == Some(&failure.label()));
-    let verdict = &mut report.objectives[number];
-    verdict.verdict = Held::Undecided;
-    for service in &mut verdict.services {
-        service.verdict = Held::Undecided;
-    }
-    let Some(failure) = failure else { return };
-    for case in verdict.failures.iter_mut().filter(|case| case.when == failure.name) {
-        case.verdict = Held::Undecided;
-    }
-    for load in report.redistribution.iter_mut().filter(|load| load.when == failure.name) {
-        for mark in load.rto.iter_mut().filter(|mark| mark.objective == verdict.name) {
-            mark.verdict = Held::Undecided;
-        }
-    }
 }

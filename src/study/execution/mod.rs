@@ -9,4 +9,7 @@ pub mod plan;
 pub(super) mod progress;
 pub(super) mod reference;
 pub(super) mod reuse;
+pub(super) mod scope;
+pub(super) mod screen;
+pub(super) mod sections;
 pub(super) mod work;

@@ -2,8 +2,9 @@
 
 use super::{Goal, Subject};
 use hadr_record::commit_delay_of;
+use hadr_results::Report;
+use hadr_results::objective::decision::Measured;
 use hadr_results::objective::note::Note;
-use hadr_results::{Held, Report};
 use hadr_scenario::model::Objective;
 use hadr_sim::inspect::commit::behind;
 use hadr_sim::system::{Service, System};
@@ -34,7 +35,7 @@ impl Goal<'_> {
         let is_missed = seconds > self.limit() + 1e-9;
         let mut verdict = self.untested();
         if is_missed || !is_open {
-            verdict.verdict = if is_missed { Held::Missed } else { Held::Met };
+            verdict.measure(Measured::exactly(!is_missed));
             self.blame_normal_operation(&mut verdict, delay.as_ref().map(|delay| &*delay.service), seconds);
         }
         self.add_verdict(verdict, Vec::from_iter(delay.map(Note::CommitDelay)), report);

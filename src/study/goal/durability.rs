@@ -1,6 +1,7 @@
 //! Threats to an RPO that its simulated failures miss: the destruction of data, and replication lag that keeps growing.
 
 use super::Goal;
+use hadr_results::objective::decision::{Doubt, Measured};
 use hadr_results::objective::note::{Destruction, Note};
 use hadr_results::objective::saturation::Saturation;
 use hadr_results::{Held, Kind, Verdict};
@@ -31,7 +32,7 @@ impl Goal<'_> {
         let covered = self.data_holders(system);
         for direction in &links.directions {
             if let Some(&service) = direction.lagging.iter().find(|service| covered.contains(service)) {
-                verdict.verdict = Held::Missed;
+                verdict.measure(Measured::AboveLimit);
                 self.blame_normal_operation(verdict, Some(&system.service(service).name), f64::INFINITY);
                 return Some(Note::SaturatedLink(saturation_of(direction, system)));
             }
@@ -47,7 +48,7 @@ impl Goal<'_> {
         for direction in &links.full_of_logs {
             let covered = [self.data_services(system), self.data_holders(system)].concat();
             if let Some(&service) = direction.lagging.iter().find(|service| covered.contains(service)) {
-                verdict.verdict = Held::Undecided;
+                verdict.doubt(Doubt::Unmodeled);
                 let subject = system.service(service).name.clone();
                 return Some(Note::LogsFallBehind { subject, saturation: saturation_of(direction, system) });
             }

@@ -22,12 +22,6 @@ impl Goal<'_> {
         self.subjects.len() > 1
     }
 
-    /// Leaves only some of the services of its list.
-    pub(crate) fn restrict_to(&mut self, services: Vec<Service>) {
-        assert!(self.has_list() && services.iter().all(|service| self.watches().contains(service)));
-        self.of = Subject::Services(services);
-    }
-
     /// Whether it covers a second failure, or a failure during maintenance.
     pub(crate) fn covers_sequences(&self) -> bool {
         self.coverage != Coverage::Single

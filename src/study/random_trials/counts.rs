@@ -1,6 +1,6 @@
 //! How many random trials enter the quantiles of each failure. Verdicts may take more.
 
-use crate::execution::plan::Asked;
+use crate::execution::plan::StudyPlan;
 use crate::trial::failure_study::FailureStudy;
 use hadr_record::Outcome;
 use hadr_sim::EventLimit;
@@ -23,7 +23,7 @@ pub(super) enum Interest {
 
 impl Interest {
     /// In the order of the outcomes.
-    pub fn of_all(outcomes: &[Outcome], asked: &Asked) -> Vec<Self> {
+    pub fn of_all(outcomes: &[Outcome], plan: StudyPlan) -> Vec<Self> {
         let has_incidents = outcomes.iter().any(|outcome| outcome.disruption.is_scripted());
         let featured = if has_incidents { None } else { worst_single_failure(outcomes) };
 
@@ -32,8 +32,8 @@ impl Interest {
             let failure = &outcome.disruption;
             // A variation has no curves, and so no severity.
             let is_harmless = outcome.history.severity() == 0.0;
-            let is_from_search = failure.is_sequence() && asked.only.is_none();
-            let is_unwanted = asked.verdicts_only && outcome.drawn.tests.is_empty();
+            let is_from_search = failure.is_sequence() && !plan.scope.failures.is_only_one();
+            let is_unwanted = !plan.is_whole() && outcome.drawn.tests.is_empty();
             all.push(if is_harmless || is_from_search || is_unwanted {
                 Self::None
             } else if failure.is_scripted() || failure.is_sequence() || featured == Some(index) {
@@ -45,9 +45,13 @@ impl Interest {
         all
     }
 
-    pub fn trials(self, study: &FailureStudy, outcome: &Outcome, asked: &Asked) -> u32 {
-        // A number that the user has asked for replaces the default, even for a slow failure.
-        let usual = |trials| asked.trials.unwrap_or(affordable(trials, study, outcome));
+    pub fn trials(self, study: &FailureStudy, outcome: &Outcome) -> u32 {
+        self.trials_given(study.context.plan.trials, study, outcome)
+    }
+
+    /// A `stated` number replaces the default, even for a slow failure.
+    pub fn trials_given(self, stated: Option<u32>, study: &FailureStudy, outcome: &Outcome) -> u32 {
+        let usual = |trials| stated.unwrap_or(affordable(trials, study, outcome));
         match self {
             Self::None => 0,
             Self::Minor => usual(MINOR_TRIALS).min(MINOR_TRIALS),

@@ -14,7 +14,8 @@ mod single_test;
 mod stratified;
 mod unchanged;
 
-use crate::execution::plan::{Asked, Extent, TrialCount};
+use crate::execution::plan::TrialCount;
+use crate::execution::scope::Extent;
 use crate::failures::case::Case;
 use crate::structure::independence::{Influence, Reach};
 use crate::trial::failure_study::FailureStudy;
@@ -46,13 +47,7 @@ const REFINED: usize = 4;
 /// The verdicts are decided first. Most cases take their quantiles from the first of those trials, which are `reported`.
 /// With `TrialCount::AsNeeded`, two kinds get theirs afterwards instead: a major case from a stratified sample, and a
 /// follower from an equivalent case, or from trials of its own if that turns out to be impossible.
-pub(super) fn run(
-    study: &FailureStudy,
-    outcomes: &mut [Outcome],
-    leading: &SortedSet<usize>,
-    asked: &Asked,
-    count: TrialCount,
-) -> SortedSet<Key> {
+pub(super) fn run(study: &FailureStudy, outcomes: &mut [Outcome], leading: &SortedSet<usize>) -> SortedSet<Key> {
     assert_eq!(outcomes.len(), study.cases.len());
     let context = study.context;
     let influence = LazyCell::new(|| Influence::new(context.system));
@@ -63,9 +58,8 @@ pub(super) fn run(
 
     far_from_limit::drop_tests(study, outcomes);
     unchanged::mark(study, outcomes);
-    let interests = Interest::of_all(outcomes, asked);
-    let Quantiles { wanted, reported, stratified, sharing } =
-        Quantiles::plan(study, outcomes, &interests, asked, count);
+    let interests = Interest::of_all(outcomes, context.plan);
+    let Quantiles { wanted, reported, stratified, sharing } = Quantiles::plan(study, outcomes, &interests);
 
     let mut rounds = Vec::new();
     for (index, outcome) in outcomes.iter().enumerate() {
@@ -73,10 +67,10 @@ pub(super) fn run(
         let has_tests = !outcome.drawn.tests.is_empty();
         // The tests of a leading case, or of a stratified one, still begin with a small sample.
         let needs_sample = has_tests && (leading.contains(&index) || is_stratified);
-        let trials = if needs_sample { Interest::Minor.trials(study, outcome, asked) } else { reported[index] };
+        let trials = if needs_sample { Interest::Minor.trials(study, outcome) } else { reported[index] };
         rounds.push(Round::first(context.seed, trials, outcome.drawn.tests.values()));
     }
-    let Some(missed_by_spread) = decide(study, rounds, &reported, &interests, outcomes, asked) else {
+    let Some(missed_by_spread) = decide(study, rounds, &reported, &interests, outcomes) else {
         return SortedSet::new();
     };
 
@@ -106,19 +100,13 @@ struct Quantiles {
 }
 
 impl Quantiles {
-    fn plan(
-        study: &FailureStudy,
-        outcomes: &[Outcome],
-        interests: &[Interest],
-        asked: &Asked,
-        count: TrialCount,
-    ) -> Self {
+    fn plan(study: &FailureStudy, outcomes: &[Outcome], interests: &[Interest]) -> Self {
         let wanted: Vec<u32> =
-            interests.iter().zip(outcomes).map(|(interest, outcome)| interest.trials(study, outcome, asked)).collect();
+            interests.iter().zip(outcomes).map(|(interest, outcome)| interest.trials(study, outcome)).collect();
         let mut reported = wanted.clone();
         let mut stratified = Vec::new();
         let mut sharing = Sharing::default();
-        if count == TrialCount::AsNeeded {
+        if study.context.plan.count == TrialCount::AsNeeded {
             for (index, &interest) in interests.iter().enumerate() {
                 if interest == Interest::Major {
                     stratified.push((index, wanted[index]));
@@ -161,13 +149,12 @@ fn decide(
     reported: &[u32],
     interests: &[Interest],
     outcomes: &mut [Outcome],
-    asked: &Asked,
 ) -> Option<SortedSet<Key>> {
     let context = study.context;
     let mut refined_by_objective = vec![0; context.goals.len()];
     let mut other_times = OtherTimes::hold_back(study, outcomes, reported, &mut rounds);
     let mut deferred =
-        if context.plan.request.extent == Extent::Whole { SortedSet::new() } else { milder_pairs(study, outcomes) };
+        if context.plan.scope.extent == Extent::Whole { SortedSet::new() } else { milder_pairs(study, outcomes) };
     let mut optional = optional_passes(study);
     let mut mean_repairs = MeanRepairs::new(study, outcomes, reported);
     mean_repairs.hold_back(&mut rounds);
@@ -210,10 +197,9 @@ fn decide(
             continue;
         }
 
-        let trials = if context.plan.request.refines_misses { None } else { asked.trials };
-        let refining = Asked { trials, ..asked.clone() };
+        let stated = context.plan.trials_of_worst_case();
         for index in cases_to_refine(study, &missed, interests, outcomes, &mut refined_by_objective) {
-            rounds[index].extend_to(Interest::Major.trials(study, &outcomes[index], &refining));
+            rounds[index].extend_to(Interest::Major.trials_given(stated, study, &outcomes[index]));
         }
         if rounds.iter().all(Round::is_empty) {
             other_times.copy_tests(outcomes);
@@ -305,12 +291,12 @@ fn imprecise_worst(key: Key, is_missed: bool, outcomes: &[Outcome]) -> Option<us
 }
 
 /// Adds the quantiles of their figures to outcomes whose verdicts are known.
-pub(super) fn add_quantiles(study: &FailureStudy, outcomes: &mut [Outcome], asked: &Asked) {
+pub(super) fn add_quantiles(study: &FailureStudy, outcomes: &mut [Outcome]) {
     let mut reported = Vec::new();
     for outcome in &mut *outcomes {
         outcome.drawn.set_normal_loads(&outcome.history, study.context.system);
         let is_wanted = outcome.history.severity() > 0.0 && !outcome.disruption.is_sequence();
-        reported.push(if is_wanted { Interest::Minor.trials(study, outcome, asked) } else { 0 });
+        reported.push(if is_wanted { Interest::Minor.trials(study, outcome) } else { 0 });
     }
     run_reported(study, &reported, outcomes);
 }

@@ -16,6 +16,7 @@ use hadr_results::comparison::series::{Point, Series};
 use hadr_results::estate::{guests, objective_label};
 use hadr_results::failure::overload::{FULL, height};
 use hadr_results::figure::amount::{beside, percent, yearly};
+use hadr_results::objective::decision::{Measured, decide};
 use hadr_results::{Comparison, Cost, Figure, Held, LostData, Metric, Report, Scorecard, Statistic, Summary, Verdict};
 use hadr_scenario::without_place;
 use plotters::style::RGBColor;
@@ -330,7 +331,10 @@ pub(super) fn headline(designs: &[Contender], shown: &[Series]) -> String {
 /// The verdict on a figure, or else what the one limit that the other designs state would make of its estimate.
 pub(super) fn against_target(series: &Series, point: &Point) -> Option<Held> {
     let [_, low, high] = point.figure.extent();
-    point.verdict().or_else(|| Some(Held::of_interval((low, high), shared_objective(series)?.limit)))
+    point
+        .verdict()
+        .or(point.by_baseline)
+        .or_else(|| Some(decide(Measured::of_interval((low, high), shared_objective(series)?.limit), &[])))
 }
 
 /// The objective of a series, unless designs state different limits.

@@ -25,7 +25,7 @@ const ORDERS: [(&str, &str); 5] = [
     (
         "study",
         "critical_path structure goal execution failures trial search random_trials reasons conditions findings \
-         topology impact annual runner year failback passing_services standing capacity",
+         topology impact annual year failback judge standing capacity",
     ),
 ];
 

@@ -5,6 +5,8 @@ mod texts;
 use crate::support::{MustReplace, assert_says, model, read_text, study_mean_times};
 use hadr::results::Report;
 use hadr::{Study, read_report, view};
+use hadr_results::report::inputs;
+use hadr_results::report::ruling::Ruling;
 use serde_json::{Value, json};
 use std::sync::LazyLock;
 
@@ -212,10 +214,11 @@ fn entries_with_the_same_sentence_keep_their_own_data() {
 
 #[test]
 fn a_report_without_an_inventory_gains_a_note_but_no_inventory() {
-    let mut report = Report { inventory: None, ..shop() };
+    let mut ruling = Ruling::new(Report { inventory: None, ..shop() });
     let mut other_inputs = shop();
     other_inputs.objectives[1].verdict = hadr::results::Held::Met;
-    report.rest_on(&[other_inputs]);
+    ruling.challenge(|report| inputs::object(report, &[other_inputs]));
+    let report = ruling.into_report();
     assert_eq!(report.objectives[1].note.as_deref(), Some("the verdict depends on uncertain inputs"));
     assert_eq!(report.inventory, None);
 }

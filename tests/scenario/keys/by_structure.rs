@@ -5,12 +5,11 @@
 
 use super::structures::{Change, Structure, sections, structures};
 use super::table::figures_of;
-use crate::support::{on_all_cores, run, run_mean_times, try_read};
+use crate::support::{RunOptions, on_all_cores, run, run_mean_times, try_read};
 use hadr::results::Held;
 use hadr::scenario::Design;
 use hadr_scenario::meaning::{TABLE, Trait};
 use hadr_scenario::{KeyPath, waits};
-use hadr_study::Asked;
 use serde_json::{Value, json};
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -64,8 +63,9 @@ impl Subject {
     }
 
     fn year(&self) -> &Value {
-        self.year
-            .get_or_init(|| figures_of(run(&self.design, &Asked { trials: Some(0), threads: 1, ..Asked::default() })))
+        self.year.get_or_init(|| {
+            figures_of(run(&self.design, &RunOptions { trials: Some(0), threads: 1, ..RunOptions::default() }))
+        })
     }
 }
 

@@ -1,11 +1,10 @@
 //! The defaults that a design lists as assumptions, and that `sensitivity` varies.
 
 use super::table::Study;
-use crate::support::{assert_says, baseline, hadr_in, model, run, run_mean_times, temp_dir};
+use crate::support::{RunOptions, assert_says, baseline, hadr_in, model, run, run_mean_times, temp_dir};
 use hadr::scenario::model::{Detect, Failover, HealthCheck, Rates, Via};
 use hadr::scenario::value::{Law, Span};
 use hadr::scenario::{Design, Scenario, Setting};
-use hadr_study::Asked;
 use std::collections::BTreeSet;
 
 /// A site fails once in 43 years, so 400 years have no such failure with a probability of 0.01%.
@@ -180,7 +179,8 @@ objectives: {back: {rto: 1 min, after: leader}}",
 #[test]
 fn the_assumed_rates_of_the_top_causes_are_key_assumptions() {
     let key = |sections: &str| {
-        let report = run(&baseline(&text(sections)), &Asked { trials: Some(0), threads: 1, ..Asked::default() });
+        let report =
+            run(&baseline(&text(sections)), &RunOptions { trials: Some(0), threads: 1, ..RunOptions::default() });
         let key = report.assumed.into_iter().filter(|assumption| assumption.decides);
         key.map(|assumption| assumption.path).collect::<Vec<_>>()
     };

@@ -1,10 +1,9 @@
 //! Reads and runs the tables of keys. `counts.txt` describes their format.
 
 use super::document::set;
-use crate::support::{read_text, run, try_read, without_replay};
+use crate::support::{RunOptions, read_text, run, try_read, without_replay};
 use hadr::Report;
 use hadr::scenario::Design;
-use hadr_study::Asked;
 use serde_json::{Value, json};
 use std::fmt;
 
@@ -138,7 +137,7 @@ impl Study {
             Self::Whole | Self::Conditions => None,
             Self::Mean | Self::Annual | Self::Output => Some(0),
         };
-        let report = run(&design, &Asked { trials, threads: 1, ..Asked::default() });
+        let report = run(&design, &RunOptions { trials, threads: 1, ..RunOptions::default() });
         if self == Self::Conditions {
             return json!(report.objectives[0].conditions.as_deref());
         }

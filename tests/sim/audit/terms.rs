@@ -1,8 +1,7 @@
 //! The terms of a reason give the figure of its verdict after overlapping failures, too.
 
 use super::{generator, yaml};
-use crate::support::{Cases, Random, check_terms, run_failures, sample_size, try_read};
-use hadr_study::Asked;
+use crate::support::{Cases, Random, RunOptions, check_terms, run_failures, sample_size, try_read};
 
 #[test]
 #[ignore = "slow: run with --include-ignored"]
@@ -22,7 +21,7 @@ fn the_terms_of_an_incident_give_its_figures_sampled() {
             }
         }
         let Some(mut document) = valid.or_else(|| try_read(&text, &[]).ok()) else { return Ok(0) };
-        let asked = Asked { trials: Some(0), threads: 1, only: Some("s000".into()), ..Asked::default() };
+        let asked = RunOptions { trials: Some(0), threads: 1, only: Some("s000".into()), ..RunOptions::default() };
         check_terms(&run_failures(document.designs.remove(0), &asked)).map_err(|fault| format!("{fault}\n{text}"))
     });
     if cases.includes_first(40) {

@@ -1,8 +1,7 @@
 //! Generated systems in which places and servers are destroyed.
 
-use crate::support::{MustReplace, baseline, figure, run_failures, sample_size};
+use crate::support::{MustReplace, RunOptions, baseline, figure, run_failures, sample_size};
 use hadr::results::Metric;
-use hadr_study::Asked;
 
 /// Replacements that make the events of incidents destroy data. Only some systems have each event.
 const DESTRUCTIONS: [(&str, &str); 3] =
@@ -54,7 +53,8 @@ fn destruction_keeps_the_invariants_and_recovers_whatever_survives_sampled() {
 fn a_simulated_disaster_loses_all_data_exactly_if_no_copy_survives_sampled() {
     super::check_all(sample_size(10, 40), super::system, &|seed, text| {
         let text = format!("{text}\nobjectives: {{data: {{rpo: {{at_most: 1 h, after: disaster}}}}}}");
-        let options = Asked { trials: Some(0), threads: 1, only: Some("disaster hill".into()), ..Asked::default() };
+        let options =
+            RunOptions { trials: Some(0), threads: 1, only: Some("disaster hill".into()), ..RunOptions::default() };
         let report = run_failures(baseline(&text), &options);
         let hill = report.disasters.iter().find(|disaster| disaster.site == "hill").expect("every site is listed");
         for loss in &hill.services {

@@ -1,10 +1,9 @@
 //! Random trials skip the steps of uniform migrations and retries, and a replay takes them all. Both must agree.
 
 use super::{Generator, check_all};
-use crate::support::{baseline, run_failures, sample_size};
+use crate::support::{RunOptions, baseline, run_failures, sample_size};
 use hadr::results::{Metric, Report, Row};
 use hadr_sim::engine::mix;
-use hadr_study::Asked;
 
 pub fn scenario(seed: u64) -> String {
     let random = &mut Generator(mix(seed));
@@ -68,9 +67,10 @@ fn total(report: &Report, like: &Row, value: fn(&Row) -> f64) -> f64 {
 #[ignore = "slow: run with --include-ignored"]
 fn ramps_have_the_figures_of_their_steps_sampled() {
     check_all(sample_size(15, 100), scenario, &|seed, text| {
-        let run = |asked: Asked| run_failures(baseline(text), &Asked { seed: Some(seed), threads: 1, ..asked });
-        let ramps = run(Asked { trials: Some(1), ..Asked::default() });
-        let steps = run(Asked { trial: Some(1), ..Asked::default() });
+        let run =
+            |asked: RunOptions| run_failures(baseline(text), &RunOptions { seed: Some(seed), threads: 1, ..asked });
+        let ramps = run(RunOptions { trials: Some(1), ..RunOptions::default() });
+        let steps = run(RunOptions { trial: Some(1), ..RunOptions::default() });
         let mut compared = 0;
         for row in ramps.rows.iter().filter(|row| row.drawn.is_some()) {
             let tolerance = match row.metric {
@@ -98,12 +98,12 @@ fn with_objective(seed: u64, rto: &str) -> String {
 fn an_rto_ends_at_the_same_step_of_a_ramp_sampled() {
     check_all(sample_size(4, 50), |seed| with_objective(seed, "at_most: 0.1 s, confidence: 100%"), &|seed, text| {
         for incident in ["site and server", "two servers"] {
-            let value = |asked: Asked| {
-                let asked = Asked { seed: Some(seed), threads: 1, only: Some(incident.into()), ..asked };
+            let value = |asked: RunOptions| {
+                let asked = RunOptions { seed: Some(seed), threads: 1, only: Some(incident.into()), ..asked };
                 run_failures(baseline(text), &asked).objectives[0].value
             };
-            let found = value(Asked { trials: Some(1), ..Asked::default() });
-            let exact = value(Asked { trial: Some(1), ..Asked::default() });
+            let found = value(RunOptions { trials: Some(1), ..RunOptions::default() });
+            let exact = value(RunOptions { trial: Some(1), ..RunOptions::default() });
             assert!((found - exact).abs() <= 1e-3 * exact, "system {seed}, {incident}: {found}, not {exact}");
         }
     });
@@ -117,7 +117,8 @@ fn a_verdict_has_the_same_value_with_ramps_and_sign_in_queues_sampled() {
         let text = with_objective(seed, "at_most: 30 days");
         let [found, exact] = [1, 135].map(|trials| {
             let only = Some("site and server".into());
-            let asked = Asked { seed: Some(seed), threads: 1, only, trials: Some(trials), ..Asked::default() };
+            let asked =
+                RunOptions { seed: Some(seed), threads: 1, only, trials: Some(trials), ..RunOptions::default() };
             run_failures(baseline(&text), &asked).objectives[0].value
         });
         assert!((found - exact).abs() <= 0.0051 * exact, "system {seed}: {found}, not {exact}");

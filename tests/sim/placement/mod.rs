@@ -6,12 +6,12 @@ mod partitions;
 mod passive;
 mod recovery;
 
-use crate::support::{self, NEVER, run, run_failures};
+use crate::support::{self, NEVER, RunOptions, run, run_by, run_failures};
 use hadr::scenario::Design;
 use hadr_sim::engine::{RandomSource, mix};
 use hadr_sim::system::{System, Who};
 use hadr_sim::{Observer, Trial, TrialSetup};
-use hadr_study::{Asked, Runner};
+use hadr_study::{Memo, Reuse};
 use std::collections::BTreeSet;
 
 /// The designs of a scenario with these keys and one user group, which enters at `db`.
@@ -62,7 +62,7 @@ fn equal_partitions_are_simulated_once() {
 #[test]
 fn a_timeline_counts_all_equal_partitions() {
     let design = designs("services: {db: {instances: 3, failover: {like: kafka, partitions: 600}}}").remove(0);
-    let options = Asked { trials: Some(0), only: Some("leader db/1".into()), ..Asked::default() };
+    let options = RunOptions { trials: Some(0), only: Some("leader db/1".into()), ..RunOptions::default() };
     let lines = &run_failures(design, &options).timelines[0].moments;
     assert!(
         lines.iter().any(|(_, line)| line.starts_with("db/2 is primary") && line.contains("100 partitions")),
@@ -85,7 +85,7 @@ fn skipping_partitions_changes_nothing() {
             let failover = format!("like: {product}, partitions: {{count: 14, copies: 3}}, restart_first: {restart} s");
             let text =
                 format!("services: {{db: {{instances: 7, failover: {{{failover}}}}}}}, incidents: {{it: [{crashes}]}}");
-            let options = Asked { trial: Some(1), only: Some("it".into()), threads: 1, ..Asked::default() };
+            let options = RunOptions { trial: Some(1), only: Some("it".into()), threads: 1, ..RunOptions::default() };
             run_failures(designs(&text).remove(0), &options).rows
         });
         assert_eq!(skipping.len(), exhaustive.len(), "{product}: {crashes}");
@@ -102,12 +102,13 @@ fn reusing_trials_of_another_design_changes_nothing() {
          incidents: {one: {crash: db/1}, both: {crash: db, for: 1 h}},
          what_if: {longer: {incidents: {both: {crash: db, for: 2 h}}}, larger: {services: {db: {instances: 3}}}}",
     );
-    let mut runner = Runner::new(&NEVER);
     for seed in [1, 2] {
-        let options = Asked { trials: Some(20), seed: Some(seed), ..Asked::default() };
+        let options = RunOptions { trials: Some(20), seed: Some(seed), ..RunOptions::default() };
+        let memo = Memo::new(&designs[0].scenario, options.seed);
+        let judge = options.judge().reusing(Reuse::Incidents(&memo));
         for design in &designs {
             let [shared, alone] =
-                [runner.run(design, &options), run(design, &options)].map(|report| hadr::view::json(&report));
+                [run_by(judge, design), run(design, &options)].map(|report| hadr::view::json(&report));
             assert!(shared == alone, "{}", design.name);
         }
     }
@@ -206,7 +207,7 @@ fn a_stretched_cluster_is_stated_where_guests_can_change_sites() {
     ] {
         let design = support::read(text, &[setting]).designs.remove(0);
         let only = (!moves && is_assumed).then(|| "instance metal/1".into());
-        let report = run_failures(design, &Asked { trials: Some(0), only, ..Asked::default() });
+        let report = run_failures(design, &RunOptions { trials: Some(0), only, ..RunOptions::default() });
         let assumed = report.assumed.iter().any(|assumption| assumption.path == path && assumption.decides);
         let found = report
             .findings

@@ -1,14 +1,13 @@
 //! Where the primaries and the copies of partitions go when members leave.
 
 use super::designs;
-use crate::support::{assert_no_event, run_failures};
+use crate::support::{RunOptions, assert_no_event, run_failures};
 use hadr::results::{Metric, Report};
 use hadr_core::event::EventKind;
-use hadr_study::Asked;
 
 /// One trial of the incident `it`; with mean times unless it has a number.
 fn incident(keys: &str, trial: Option<u32>) -> Report {
-    let options = Asked { trials: Some(0), trial, only: Some("it".into()), threads: 1, ..Asked::default() };
+    let options = RunOptions { trials: Some(0), trial, only: Some("it".into()), threads: 1, ..RunOptions::default() };
     run_failures(designs(keys).remove(0), &options)
 }
 

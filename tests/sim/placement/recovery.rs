@@ -1,12 +1,11 @@
 //! The reported duration and load of failures from which instances return before a repair.
 
 use super::designs;
-use crate::support::run_failures;
+use crate::support::{RunOptions, run_failures};
 use hadr::results::Report;
-use hadr_study::Asked;
 
 fn failure(name: &str, keys: &str) -> Report {
-    let options = Asked { trials: Some(0), only: Some(name.into()), threads: 1, ..Asked::default() };
+    let options = RunOptions { trials: Some(0), only: Some(name.into()), threads: 1, ..RunOptions::default() };
     run_failures(designs(keys).remove(0), &options)
 }
 

@@ -2,10 +2,9 @@
 
 use super::totals;
 use crate::support::Tolerance::Relative;
-use crate::support::{assert_near, assert_omits, figure, read, run, run_with};
+use crate::support::{RunOptions, assert_near, assert_omits, figure, read, run, run_with};
 use hadr::results::{Held, Metric};
 use hadr::{Report, view};
-use hadr_study::Asked;
 
 const CHAIN: &str = "
 hadr: 1
@@ -21,7 +20,7 @@ const OWN_SERVERS: [&str; 2] = ["services.files={instances: 1}", "users.staff={c
 const TOLERANCE: f64 = 0.02;
 
 fn estimate(settings: &[&str]) -> Report {
-    run(&read(CHAIN, settings).designs[0], &Asked { trials: Some(0), threads: 1, ..Asked::default() })
+    run(&read(CHAIN, settings).designs[0], &RunOptions { trials: Some(0), threads: 1, ..RunOptions::default() })
 }
 
 fn unavailability(report: &Report) -> f64 {

@@ -16,13 +16,13 @@ mod sampler;
 mod solved;
 
 use crate::support::{
-    MustReplace, NEVER, assert_omits, baseline, max_half_widths, max_misses, max_standard_errors, sample_size,
+    MustReplace, RunOptions, assert_omits, baseline, max_half_widths, max_misses, max_standard_errors, run_by,
+    sample_size,
 };
 use hadr::results::{CaveatKind, Comparison, FailureVerdict, Held, Judged, Metric, Report, Row};
 use hadr::scenario::model::Sampling;
 use hadr::study::Phase;
 use hadr::view;
-use hadr_study::{Asked, Runner};
 use solved::{coverage, exact, model, names, run, totals};
 use std::sync::Mutex;
 
@@ -250,7 +250,8 @@ fn a_rare_failed_attempt_decides_a_verdict_and_can_be_replayed() {
     let report = run(&strict, 1, &[]);
     let worst = worst_case(&report);
     assert!(worst.verdict == Held::Missed && (worst.weighted_share.unwrap() / 1e-5 - 1.0).abs() < 1e-6, "{worst:?}");
-    let replay = Runner::new(&NEVER).run(&baseline(&strict), &Asked { trial: worst.worst_trial, ..Asked::default() });
+    let replay =
+        crate::support::run(&baseline(&strict), &RunOptions { trial: worst.worst_trial, ..RunOptions::default() });
     assert!(replay.objectives[0].value > HOUR);
     // With mean times, the server is back before its failure is detected.
     let blip = strict.must_replace("like: patroni", "voters: managed, detect: {noticed_after: {exponential: 60 s}}");
@@ -322,10 +323,10 @@ fn variants_threads_and_the_stop_rule_do_not_change_the_trials() {
     );
     let design = baseline(&(model("two-sites") + &more));
     let events = Mutex::new(Vec::new());
-    let report = Runner::new(&NEVER)
-        .on_progress(&|progress| events.lock().unwrap().push(Some(progress.phase)))
-        .on_failures(&|_| events.lock().unwrap().push(None))
-        .run(&design, &Asked { trials: Some(1), threads: 5, ..Asked::default() });
+    let on_progress = |progress: hadr::study::Progress| events.lock().unwrap().push(Some(progress.phase));
+    let on_failures = |_: &Report| events.lock().unwrap().push(None);
+    let judge = RunOptions { trials: Some(1), threads: 5, ..RunOptions::default() }.judge();
+    let report = run_by(judge.on_progress(&on_progress).on_failures(&on_failures), &design);
     assert!(report.rows == alone.rows);
     let mut events = events.into_inner().unwrap();
     events.dedup();

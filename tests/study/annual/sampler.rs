@@ -51,9 +51,9 @@ fn with_plan(shapes: &[Shape], order: usize, test: impl Fn(Sampler, &Plan)) {
 fn with_system(text: &str, shapes: &[Shape], order: usize, test: impl Fn(Sampler, &Plan)) {
     let system = System::new(&baseline(text).scenario);
     let stop = AtomicBool::new(false);
-    let (asked, request) = Default::default();
+    let scope = hadr_study::Scope::default();
     let context = Context {
-        plan: StudyPlan::new(&asked, &request, &[]),
+        plan: StudyPlan::without_objectives(&scope),
         system: &system,
         goals: &[],
         checkpoint: None,

@@ -3,12 +3,11 @@
 use super::{conditions, field, judge, out_of_scope};
 use crate::support::Tolerance::Relative;
 use crate::support::{
-    assert_near, assert_no_note, assert_says, files, hadr, hadr_in, read, run, run_failures, temp_dir,
+    RunOptions, assert_near, assert_no_note, assert_says, files, hadr, hadr_in, read, run, run_failures, temp_dir,
 };
 use hadr::Report;
 use hadr::results::Held;
 use hadr_results::objective::note::Note;
-use hadr_study::Asked;
 
 const HOUR: f64 = 3600.0;
 
@@ -89,7 +88,7 @@ objectives: {o: {rto: 1 h}}
     for (text, kind) in [(feature.as_str(), "features"), (common_cause, "common_cause")] {
         for seed in 1..=6 {
             let kinds = |limit| {
-                let asked = Asked { seed: Some(seed), trials: Some(1), threads: 1, ..Asked::default() };
+                let asked = RunOptions { seed: Some(seed), trials: Some(1), threads: 1, ..RunOptions::default() };
                 excluded(&run_failures(read(text, &[limit]).designs.remove(0), &asked))
             };
             assert_eq!(kinds("objectives.o.rto=2.7 h"), [kind], "seed {seed}");

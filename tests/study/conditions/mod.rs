@@ -8,14 +8,16 @@ mod pod_room;
 mod profiles;
 mod simplified;
 
-use crate::support::{read, run_failures};
+use crate::support::{RunOptions, read, run_failures};
 use hadr::Report;
 use hadr::results::Note;
-use hadr_study::Asked;
 use serde_json::Value;
 
 fn judge(text: &str, settings: &[&str]) -> Report {
-    run_failures(read(text, settings).designs.remove(0), &Asked { trials: Some(1), threads: 1, ..Asked::default() })
+    run_failures(
+        read(text, settings).designs.remove(0),
+        &RunOptions { trials: Some(1), threads: 1, ..RunOptions::default() },
+    )
 }
 
 /// Those of the first objective, as a saved result has them.

@@ -39,9 +39,9 @@ fn merged_cohorts_hide_no_harm_sampled() {
 /// Only single failures and the obvious cut sets, since cheaper probes would get further within a budget.
 fn survey(scenario: &Scenario, shortcuts: &Shortcuts) -> Survey {
     let system = &shortcuts.compile(scenario);
-    let (asked, request) = Default::default();
+    let scope = hadr_study::Scope::default();
     let context = &Context {
-        plan: StudyPlan::new(&asked, &request, &[]),
+        plan: StudyPlan::without_objectives(&scope),
         system,
         goals: &[],
         checkpoint: None,

@@ -2,20 +2,19 @@
 
 use super::sample::{EXACT, assert_same, check, is_within};
 use crate::study::reference::designs::{Options, draw};
-use crate::support::{NEVER, Random, baseline, check_regressions, sample_size, stated_seed};
+use crate::support::{Random, RunOptions, baseline, check_regressions, run_by, sample_size, stated_seed};
 use hadr::Report;
 use hadr::results::Held;
 use hadr::scenario::Design;
 use hadr::scenario::model::Sampling;
 use hadr_sim::system::shortcuts::{Shortcut, Shortcuts};
-use hadr_study::Asked;
 
 /// The largest `Judge::size` of a design.
 pub const MAX_SIZE: usize = 100;
 
 pub fn run(design: &Design, seed: u64, trials: u32, shortcuts: &Shortcuts) -> Report {
-    let asked = Asked { seed: Some(seed), trials: Some(trials), threads: 1, ..Asked::default() };
-    hadr_study::runner_with(shortcuts, &NEVER).run(design, &asked)
+    let asked = RunOptions { seed: Some(seed), trials: Some(trials), threads: 1, ..RunOptions::default() };
+    run_by(asked.judge().with_shortcuts(shortcuts), design)
 }
 
 pub fn without_year(text: &str) -> Design {
@@ -191,10 +190,10 @@ fn the_oldest_batch_gives_the_verdicts_of_every_age_sampled() {
     check(sample_size(4, 80), &[Shortcut::OldestBatch], with_batches, |seed, text| {
         let mut design = baseline(text);
         design.scenario.study.year.trials = Some(0);
-        let asked = Asked { seed: Some(seed), threads: 1, ..Asked::default() };
+        let asked = RunOptions { seed: Some(seed), threads: 1, ..RunOptions::default() };
         let all = Shortcuts::without(&[]);
         let [with, without] = [&all, &Shortcuts::without(&[Shortcut::OldestBatch])]
-            .map(|shortcuts| hadr_study::runner_with(shortcuts, &NEVER).run(&design, &asked).objectives);
+            .map(|shortcuts| run_by(asked.judge().with_shortcuts(shortcuts), &design).objectives);
         for (with, without) in with.iter().zip(&without) {
             assert_eq!((with.verdict, &with.when), (without.verdict, &without.when), "{}", with.name);
             assert!(is_within(1e-6, with.value, without.value), "{with:?}, {without:?}");

@@ -4,15 +4,14 @@ mod findings;
 mod judgment;
 mod old_sheets;
 
-use crate::support::{MustReplace, baseline, max_standard_errors, read, read_text, run, run_mean_times};
+use crate::support::{MustReplace, RunOptions, baseline, max_standard_errors, read, read_text, run, run_mean_times};
 use hadr::results::{Metric, Report, Row};
 use hadr::view;
-use hadr_study::Asked;
 
 fn report() -> Report {
     // A short repair would end the failover early.
     let repair = "services.database.mttr={uniform: [6 h, 6 h]}";
-    run(&read(&read_text("tests/fixtures/cli/pair.yaml"), &[repair]).designs[0], &Asked::default())
+    run(&read(&read_text("tests/fixtures/cli/pair.yaml"), &[repair]).designs[0], &RunOptions::default())
 }
 
 /// The operator takes 4 to 6 min (uniform) to notice, 10 min to decide and 5 min to act; the promotion takes 2 min. The

@@ -1,9 +1,8 @@
 //! Each sheet has the right numbers, in the unit of its header.
 
 use super::{Book, ESTATE, POOL};
-use crate::support::{MustReplace, Tolerance, assert_near, assert_says, baseline, run};
+use crate::support::{MustReplace, RunOptions, Tolerance, assert_near, assert_says, baseline, run};
 use calamine::Reader;
-use hadr_study::Asked;
 
 const MINUTES_PER_YEAR: f64 = 8766.0 * 60.0;
 
@@ -42,7 +41,7 @@ links: {line: {between: [hq, branch], mtbf: 990 h, mttr: 10 h}}
 services: {sales: {in: hq}}
 users: {shop: {in_each: branch, count: 3, enter: sales, downtime_cost: $60/h}}
 study: {year: {trials: 4}}";
-    let report = run(&baseline(chain), &Asked::default());
+    let report = run(&baseline(chain), &RunOptions::default());
     let shops = Book(hadr::view::workbook(&report).unwrap()).rows("User groups");
     let total = report.inventory.unwrap().cost.unwrap().downtime.unwrap();
     assert_eq!(shops.len(), 5);

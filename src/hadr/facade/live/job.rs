@@ -27,13 +27,13 @@ pub struct Job {
 /// How much of a design is simulated.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) enum Extent {
-    /// The failure of this name, with mean times.
+    /// The replay of the failure of this name, with its verdicts.
     Failure(String),
-    /// The same with its verdicts and its result, for the charts of a failure that the whole study does not list.
+    /// The same with its result, for the charts of a failure that the whole study does not list.
     JudgedFailure(String),
-    /// All failures, with mean times.
+    /// All failures, with mean times and without a pass.
     Failures,
-    /// The figures of `Applications` with mean times, without reasons or conditions.
+    /// The figures of `Applications` with mean times and without a pass.
     Preliminary,
     /// Only what the table of applications needs.
     Applications,
@@ -115,22 +115,23 @@ impl Job {
     }
 
     fn simulate<'a>(&self, study: &dyn Fn() -> Study<'a>) -> Result<Outcome, Error> {
-        let with_mean_times = || study().trials(0).without_annual_estimate();
+        let of_failures = || study().without_annual_estimate();
         let search = |inquiry: Inquiry| -> Result<Outcome, Error> {
             let fixes = hadr_view::explained_fixes(&study().without_percentiles().explain(&inquiry)?);
             Ok(Outcome { explanation: Some(fixes.to_string()), ..Outcome::default() })
         };
         Ok(match &self.extent {
-            Extent::Failure(name) => Outcome::of_failures(&replay(&with_mean_times, &self.model.failure_name(name))?),
-            Extent::JudgedFailure(name) => {
-                Outcome::with_result(&replay(&|| study().without_annual_estimate(), &self.model.failure_name(name))?)
+            Extent::Failure(name) => {
+                let study = || of_failures().trials(1).without_percentiles();
+                Outcome::of_failures(&replay(&study, &self.model.failure_name(name))?)
             }
-            Extent::Failures => Outcome::of_failures(&with_mean_times().run()?),
-            Extent::EarlyVerdicts => Outcome::of_early_verdicts(&study().without_annual_estimate().run()?),
+            Extent::JudgedFailure(name) => Outcome::with_result(&replay(&of_failures, &self.model.failure_name(name))?),
+            Extent::Failures => Outcome::of_failures(&of_failures().only_mean_times().run()?),
+            Extent::EarlyVerdicts => Outcome::of_early_verdicts(&of_failures().run()?),
             Extent::Verdicts => Outcome { text_digest: self.text_digest(), ..Outcome::of_study(&study().run()?) },
-            Extent::Preliminary => Outcome::of_table(&with_mean_times().only_covered_failures().only_figures().run()?),
+            Extent::Preliminary => Outcome::of_table(&of_failures().only_covered_failures().only_figures().run()?),
             Extent::Applications => {
-                let study = study().without_annual_estimate().without_percentiles().only_covered_failures();
+                let study = of_failures().without_percentiles().only_covered_failures();
                 Outcome::with_result(&study.run()?)
             }
             Extent::Fixes(objective) => search(Inquiry::default().objective(&**objective))?,

@@ -3,8 +3,8 @@
 //! One trial of a deciding failure gives the recovery time of every application, so a remedy is probed once for all
 //! objectives. Backup intervals follow from the RPOs, and need no probe.
 
+use super::examiner::Examiner;
 use super::search::{built, deciding_case, is_reliable};
-use super::simulator::{Simulator, Times};
 use crate::fix::{Plan, Remedy, estate};
 use crate::model::Model;
 use crate::studies::event::Event;
@@ -13,6 +13,7 @@ use hadr_results::estate::{Application, applications};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::{Metric, Report, Verdict};
 use hadr_scenario::model::serialize::scenario_digest;
+use hadr_study::Times;
 use std::collections::{BTreeMap, BTreeSet};
 
 type Names = BTreeSet<String>;
@@ -25,7 +26,7 @@ pub(super) struct Candidate {
 
 /// The plans that help with some `missed` objectives: each remedy alone, and all together if that is better.
 /// The best comes first, and of equals the cheapest.
-pub(super) fn candidates(model: &Model, report: &Report, missed: &[&Verdict], simulator: &Simulator) -> Vec<Candidate> {
+pub(super) fn candidates(model: &Model, report: &Report, missed: &[&Verdict], examiner: &Examiner) -> Vec<Candidate> {
     let all = applications(report);
     let is_asked = |objective: &str| missed.iter().any(|verdict| verdict.name == objective);
     let late: Names = all.iter().filter(|one| one.is_late()).map(|one| one.name.clone()).collect();
@@ -35,7 +36,7 @@ pub(super) fn candidates(model: &Model, report: &Report, missed: &[&Verdict], si
 
     let mut found = Vec::new();
     let mut together = (Plan::default(), late.clone());
-    if let Some(mut search) = Search::new(model, report, &all, missed, simulator) {
+    if let Some(mut search) = Search::new(model, report, &all, missed, examiner) {
         for group in estate::for_recovery(model.design()) {
             if let Some((plan, late)) = search.improved(&Plan::default(), &group) {
                 found.push(Candidate { plan, late: late.union(&with_loss).count() });
@@ -59,7 +60,7 @@ pub(super) fn candidates(model: &Model, report: &Report, missed: &[&Verdict], si
 
 struct Search<'a> {
     model: &'a Model,
-    simulator: &'a Simulator<'a>,
+    examiner: &'a Examiner<'a>,
     /// The first missed RTO, for the reports of progress.
     objective: &'a str,
     /// The failures that decide the missed RTOs.
@@ -80,7 +81,7 @@ impl<'a> Search<'a> {
         report: &'a Report,
         all: &[Application],
         missed: &[&'a Verdict],
-        simulator: &'a Simulator<'a>,
+        examiner: &'a Examiner<'a>,
     ) -> Option<Self> {
         let is_rto = |verdict: &&Verdict| verdict.metric == Metric::TimeToRecover && !verdict.services.is_empty();
         let objective = &missed.iter().copied().find(is_rto)?.name;
@@ -104,7 +105,7 @@ impl<'a> Search<'a> {
         let others = late.clone().filter(|one| !is_asked(one)).map(|one| one.name.clone()).collect();
         let mut search = Self {
             model,
-            simulator,
+            examiner,
             objective,
             cases,
             others,
@@ -136,7 +137,7 @@ impl<'a> Search<'a> {
     }
 
     fn late(&mut self, plan: &Plan) -> Option<Names> {
-        if self.simulator.is_stopped() {
+        if self.examiner.is_stopped() {
             return None;
         }
         let settings = Vec::from_iter(plan.settings_for(self.model.design()).iter().map(ToString::to_string));
@@ -147,7 +148,7 @@ impl<'a> Search<'a> {
         let digest = scenario_digest(&model.design().scenario);
         self.digests.insert(settings, digest.clone());
         if !self.probes.contains_key(&digest) {
-            (self.simulator.on_event)(Event::FixSearch { objective: self.objective, tried: self.probes.len() });
+            (self.examiner.on_event)(Event::FixSearch { objective: self.objective, tried: self.probes.len() });
             self.probes.insert(digest.clone(), self.probe(&model));
         }
         self.probes[&digest].clone()
@@ -156,7 +157,7 @@ impl<'a> Search<'a> {
     fn probe(&self, model: &Model) -> Option<Names> {
         let mut late = Names::new();
         for case in &self.cases {
-            let report = self.simulator.probe_rtos(model.design(), case, self.times);
+            let report = self.examiner.screen_rtos(model.design(), case, self.times).into_report();
             if !is_reliable(&report) || report.losses.is_empty() {
                 return None;
             }

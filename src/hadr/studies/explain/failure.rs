@@ -1,7 +1,7 @@
 //! Explains one failure: by the objectives that cover it, and for its other figures by objectives that only measure.
 
+use super::examiner::Examiner;
 use super::reasons;
-use super::simulator::{Simulator, keep_objectives};
 use crate::model::Model;
 use hadr_core::phrase::one_line;
 use hadr_core::spelling::folded;
@@ -11,39 +11,35 @@ use hadr_results::studies::explanation::{ExplainedFigure, Explanation};
 use hadr_results::{ALWAYS, Held, Kind, Verdict};
 use hadr_scenario::Design;
 use hadr_scenario::model::{FailureSelector, Objective, Rpo, Rto, ServedAt, Since, Utilization};
-use hadr_study::Asked;
+use hadr_study::{Failures, Scope, Screen, Sections, Times};
 use hadr_view::which;
+use std::collections::BTreeSet;
 
 /// `named` are the objectives to explain if they cover the failure.
-pub(super) fn explain(
-    model: &Model,
-    typed: &str,
-    named: &[String],
-    simulator: &Simulator,
-) -> Result<Explanation, Error> {
+pub(super) fn explain(model: &Model, typed: &str, named: &[String], examiner: &Examiner) -> Result<Explanation, Error> {
     let typed = model.failure_name(typed);
     let design = model.design();
     let has_disasters = design.scenario.judges_disasters() || folded(&typed).starts_with(&Kind::Disaster.to_string());
     let measuring = measuring(design, has_disasters.then_some(Kind::Disaster));
-    let mean_times = Asked { trials: Some(0), ..simulator.asked.clone() };
-    let mut runner = simulator.runner();
-    let checked = runner.check_name(&measuring.scenario, &typed);
+    let judge = examiner.judge;
+    let checked = judge.check_name(&measuring.scenario, &typed);
     checked.map_err(|help| Error::UnknownFailure { name: one_line(&typed), help })?;
-    runner.request.replay = Some(typed.clone());
-    let listing = runner.run(&measuring, &Asked { verdicts_only: true, ..mean_times.clone() });
+    let scope = Scope::of_failures(Failures::ListedAnd(typed.clone()));
+    let listing = judge.screen(&measuring, &scope, Sections::VERDICTS, &Screen::new(Times::Mean)).into_report();
     if listing.interrupted || !listing.exceeded_limits.is_empty() {
         return Ok(reasons(listing, &|_| false));
     }
-    let when = Some(which(&listing, Some(&typed)).map_err(Error::Parameters)?.to_owned());
+    let when = which(&listing, Some(&typed)).map_err(Error::Parameters)?.to_owned();
 
-    let report = simulator.runner().run(design, &Asked { only: when.clone(), ..simulator.asked.clone() });
+    let scope = Scope::of_failures(Failures::Only(when.clone()));
+    let report = judge.judge(design, &scope, Sections::WHOLE).into_report();
     let is_of_failure =
         |verdict: &Verdict| verdict.verdict != Held::Untested && verdict.when.as_deref() != Some(ALWAYS);
     // What normal operation misses, it also misses around this failure.
     let covers = |verdict: &Verdict| is_of_failure(verdict) || verdict.verdict == Held::Missed;
     let mut explanation = reasons(report, &|verdict| named.contains(&verdict.name) && covers(verdict));
-    runner.request.covers_all = true;
-    let measured = runner.run(&measuring, &Asked { only: when.clone(), ..mean_times });
+    let screen = Screen::new(Times::Mean).with_reasons().measuring_all();
+    let measured = judge.screen(&measuring, &scope, Sections::WHOLE, &screen).into_report();
     for probe in measured.objectives.iter().rev().filter(|probe| probe.verdict != Held::Untested) {
         let mut verdicts = explanation.objectives.iter().map(|objective| &objective.verdict);
         if !verdicts.any(|verdict| verdict.metric == probe.metric && is_of_failure(verdict)) {
@@ -52,7 +48,7 @@ pub(super) fn explain(
             explanation.figures.push(ExplainedFigure { name, metric: probe.metric, value: probe.value, reason });
         }
     }
-    Ok(Explanation { when, measured, ..explanation })
+    Ok(Explanation { when: Some(when), measured, ..explanation })
 }
 
 /// The design with one objective for each figure instead of its own. Only `after: disaster` lists disasters.
@@ -94,7 +90,7 @@ fn measuring(design: &Design, after: Option<Kind>) -> Design {
 
     let mut design = design.clone();
     design.guesses.clear();
-    keep_objectives(&mut design.scenario, &|_| false);
+    Scope { objectives: Some(BTreeSet::new()), ..Scope::default() }.narrow_objectives(&mut design.scenario);
     let objectives = &mut design.scenario.objectives;
     objectives.insert("recovery time".into(), Objective::Rto(rto));
     objectives.insert("data loss".into(), Objective::Rpo(rpo));

@@ -1,9 +1,9 @@
 //! Chooses the fixes of a missed objective, and confirms each with a full run.
 
 use super::estate;
-use super::search::{Reach, Search, built, edited, has_new_overload, has_question, is_reliable, suffices};
+use super::examiner::Examiner;
+use super::search::{Reach, Search, built, edited, has_new_overload, is_reliable};
 use super::side_effects::has_side_effect;
-use super::simulator::{Simulator, Times};
 use crate::fix::{Means, Plan, assumed_values, changes_premises, hunks, lost_majorities};
 use crate::model::{Model, is_same};
 use crate::studies::baseline::{Baseline, omissions};
@@ -13,7 +13,7 @@ use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::some_of;
 use hadr_core::shell::{design_options, shell_file};
 use hadr_record::inventory_of;
-use hadr_results::estate::{Application, applications, is_estate, saved_loss, withhold_unproven_passes};
+use hadr_results::estate::{Application, applications, is_estate, saved_loss};
 use hadr_results::studies::explanation::{Fix, Hunk};
 use hadr_results::{Held, Inventory, Report, Verdict};
 use hadr_scenario::edit::Source;
@@ -21,6 +21,7 @@ use hadr_scenario::edit::difference::changed_paths;
 use hadr_scenario::model::serialize::scenario_digest;
 use hadr_scenario::{Design, Setting, without_place};
 use hadr_sim::system::System;
+use hadr_study::Times;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -40,7 +41,7 @@ const PASSES: [Reach; 6] = [
 /// What a fix needs of the full run of its design.
 #[derive(Clone)]
 struct Outcome {
-    /// As simulated. The search must tell an unproven pass from a miss.
+    /// The verdicts if all guesses were confirmed. The search must tell an unproven pass from a miss.
     verdicts: Vec<Verdict>,
     /// As a run shows them.
     shown: Vec<Verdict>,
@@ -74,23 +75,23 @@ pub(super) struct Fixer<'a> {
     model: &'a Model,
     /// The full run of the unchanged design.
     report: Rc<Report>,
-    simulator: &'a Simulator<'a>,
+    examiner: &'a Examiner<'a>,
     /// By the digest of a design: its full run; none if it makes something worse.
     confirmed: BTreeMap<String, Option<Outcome>>,
     is_estate: bool,
     /// Those of the confirmed fixes for the whole estate, the simplest first.
     estate_plans: Vec<(Plan, Model)>,
-    /// See `Search::allows_questions`.
+    /// Whether a design suffices if only an open question keeps it from passing.
     allows_questions: bool,
 }
 
 impl<'a> Fixer<'a> {
-    pub fn new(model: &'a Model, report: Report, simulator: &'a Simulator<'a>) -> Self {
+    pub fn new(model: &'a Model, report: Report, examiner: &'a Examiner<'a>) -> Self {
         let is_estate = is_estate(&report);
         Self {
             model,
             report: Rc::new(report),
-            simulator,
+            examiner,
             confirmed: BTreeMap::new(),
             is_estate,
             estate_plans: Vec::new(),
@@ -101,10 +102,10 @@ impl<'a> Fixer<'a> {
     /// What `find_for_estate` would try to confirm, with the figures of mean times.
     pub fn candidates_for_estate(&self, missed: &[&Verdict]) -> Vec<Fix> {
         let mut fixes = Vec::new();
-        for estate::Candidate { plan, .. } in estate::candidates(self.model, &self.report, missed, self.simulator) {
-            if let Some(model) = built(self.model, &plan)
-                && let Some(outcome) = self.outcome_of(self.simulator.preliminary_run(model.design()), false)
-            {
+        for estate::Candidate { plan, .. } in estate::candidates(self.model, &self.report, missed, self.examiner) {
+            let Some(model) = built(self.model, &plan) else { continue };
+            let report = self.examiner.screen_services(model.design()).into_report();
+            if let Some(outcome) = self.outcome_of(&report, &report, false) {
                 fixes.push(self.describe(&model, &plan, outcome, None));
             }
         }
@@ -116,9 +117,9 @@ impl<'a> Fixer<'a> {
     /// applications that remain late.
     pub fn find_for_estate(&mut self, missed: &[&Verdict], on_fix: &mut dyn FnMut(Fix)) {
         let misses_before = missed_targets(&applications(&self.report));
-        let candidates = estate::candidates(self.model, &self.report, missed, self.simulator);
+        let candidates = estate::candidates(self.model, &self.report, missed, self.examiner);
         for estate::Candidate { plan, late } in &candidates {
-            (self.simulator.on_event)(Event::FixCandidate { summary: &plan.summary(), late: *late });
+            (self.examiner.on_event)(Event::FixCandidate { summary: &plan.summary(), late: *late });
         }
         let mut waiting: Vec<Fix> = Vec::new();
         for (position, estate::Candidate { plan, .. }) in candidates.iter().enumerate() {
@@ -158,10 +159,8 @@ impl<'a> Fixer<'a> {
     /// Where mean times explain the miss, the probes use only those, until a full run rejects one of their plans.
     fn search(&mut self, objective: &str, found: &mut Found) -> bool {
         let report = Rc::clone(&self.report);
-        let mut has_met_question = false;
         for times in [Times::Mean, Times::Random] {
-            let mut search = Search::new(self.model, &report, objective, self.simulator, times);
-            search.allows_questions = self.allows_questions;
+            let mut search = Search::new(self.model, &report, objective, self.examiner, times);
             if times == Times::Mean && !search.is_missed_with_mean_times() {
                 continue;
             }
@@ -173,13 +172,12 @@ impl<'a> Fixer<'a> {
             while found.passes < PASSES.len() && self.run_pass(&mut search, objective, found) {
                 found.passes += 1;
             }
-            has_met_question |= search.has_met_question();
             if found.passes == PASSES.len() {
                 break;
             }
         }
         let mut confirmed = self.confirmed.values().flatten().flat_map(|outcome| &outcome.verdicts);
-        has_met_question || confirmed.any(|verdict| verdict.name == objective && has_question(verdict))
+        confirmed.any(|verdict| verdict.name == objective && has_question(verdict))
     }
 
     fn try_variants(&mut self, search: &mut Search, objective: &str, found: &mut Found) {
@@ -267,18 +265,19 @@ impl<'a> Fixer<'a> {
     }
 
     fn adds_site(&self, design: &Design) -> bool {
-        !self.simulator.covers_sites && design.is_judged_on_sites()
+        !self.examiner.covers_sites && design.is_judged_on_sites()
     }
 
     /// The full run of a changed design. None if the change makes something worse, other than an application's verdict.
     fn run_in_full(&self, design: &Design) -> Option<Outcome> {
-        let after = self.simulator.full_run(design);
+        let judgment = self.examiner.judge_fix(design);
+        let after = judgment.with_guesses_confirmed();
         let mut before = Rc::clone(&self.report);
         if self.adds_site(design) {
             // With a second site, the objectives cover an outage of the first, so the original is judged on it too.
             let mut original = self.model.design().clone();
             original.cover_only_site();
-            before = Rc::new(self.simulator.full_run(&original));
+            before = Rc::new(self.examiner.judge_fix(&original).with_guesses_confirmed());
         }
         let worse = worse_verdicts(&before, &after);
         if !is_reliable(&after)
@@ -288,16 +287,19 @@ impl<'a> Fixer<'a> {
         {
             return None;
         }
-        self.outcome_of(after, !worse.is_empty())
+        self.outcome_of(&after, judgment.report(), !worse.is_empty())
     }
 
-    fn outcome_of(&self, mut after: Report, is_trade_off: bool) -> Option<Outcome> {
-        let applications = if self.is_estate { applications(&after) } else { Vec::new() };
-        let verdicts = after.objectives.iter().map(Verdict::with_worst_case).collect();
-        let uncovered = self.uncovered_additions(&after);
-        withhold_unproven_passes(&mut after);
-        let shown = after.objectives.iter().map(Verdict::with_worst_case).collect();
-        Some(Outcome { verdicts, shown, inventory: after.inventory?, applications, is_trade_off, uncovered })
+    /// `after` is the report with all guesses confirmed, and `shown` the one that a run shows.
+    fn outcome_of(&self, after: &Report, shown: &Report, is_trade_off: bool) -> Option<Outcome> {
+        Some(Outcome {
+            verdicts: after.objectives.iter().map(Verdict::with_worst_case).collect(),
+            shown: shown.objectives.iter().map(Verdict::with_worst_case).collect(),
+            inventory: after.inventory.clone()?,
+            applications: if self.is_estate { applications(shown) } else { Vec::new() },
+            is_trade_off,
+            uncovered: self.uncovered_additions(after),
+        })
     }
 
     /// See `Outcome::uncovered`.
@@ -310,7 +312,7 @@ impl<'a> Fixer<'a> {
     fn confirm(&mut self, fixed: &Model, objective: &str, plan: &Plan) -> Option<Fix> {
         let outcome = self.outcome(fixed.design())?;
         let verdict = outcome.verdicts.iter().find(|verdict| verdict.name == objective)?;
-        let is_met = suffices(verdict, self.allows_questions);
+        let is_met = verdict.verdict == Held::Met || (self.allows_questions && has_question(verdict));
         (is_met && !outcome.is_trade_off).then(|| self.describe(fixed, plan, outcome, Some(objective)))
     }
 
@@ -415,12 +417,21 @@ impl<'a> Fixer<'a> {
             fixed.settings().iter().map(|setting| (setting.path.clone(), setting.value.clone())).collect();
         let mut words = vec!["hadr run".into(), shell_file(self.model.name())];
         words.extend(design_options(variant, &pairs));
-        words.extend(self.simulator.asked.seed.map(|seed| format!("--seed {seed}")));
+        words.extend(self.examiner.judge.sampling().seed.map(|seed| format!("--seed {seed}")));
         words.extend(
-            self.simulator.asked.trials.filter(|trials| *trials > 0).map(|trials| format!("--trials {trials}")),
+            self.examiner
+                .judge
+                .sampling()
+                .trials
+                .filter(|trials| *trials > 0)
+                .map(|trials| format!("--trials {trials}")),
         );
         words.join(" ")
     }
+}
+
+fn has_question(verdict: &Verdict) -> bool {
+    verdict.open_questions().next().is_some()
 }
 
 fn inventory(design: &Design) -> Inventory {

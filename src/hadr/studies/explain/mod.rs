@@ -1,13 +1,13 @@
 //! Explains verdicts, and finds changes that meet missed objectives.
 
 mod estate;
+mod examiner;
 mod failure;
 mod fixes;
 mod search;
 mod side_effects;
-mod simulator;
 
-pub(crate) use simulator::Simulator;
+pub(crate) use examiner::Examiner;
 
 use super::event::Event;
 use crate::model::{Model, reported_settings};
@@ -15,12 +15,13 @@ use fixes::Fixer;
 use hadr_core::phrase::{instead, one_line};
 use hadr_core::spelling::{folded, untitled};
 use hadr_results::Error;
-use hadr_results::estate::{is_estate, named_services, withhold_unproven_passes};
+use hadr_results::estate::{is_estate, named_services};
 use hadr_results::studies::explanation::{ExplainedObjective, Explanation};
 use hadr_results::{Held, Report, Verdict};
 use hadr_scenario::model::Objective;
-use hadr_scenario::{Design, objective_entry};
+use hadr_scenario::objective_entry;
 use hadr_sim::system::System;
+use hadr_study::Scope;
 use hadr_study::goal::Goal;
 
 /// What [`Study::explain`](crate::Study::explain) is asked. By default: the missed objectives with their fixes, or if
@@ -124,7 +125,7 @@ impl Inquiry {
     }
 }
 
-pub(crate) fn run(model: &Model, inquiry: &Inquiry, simulator: &Simulator) -> Result<Explanation, Error> {
+pub(crate) fn run(model: &Model, inquiry: &Inquiry, examiner: &Examiner) -> Result<Explanation, Error> {
     let scenario = &model.design().scenario;
     let goals = Goal::all(scenario, &System::new(scenario));
     let known: Vec<&str> = goals.iter().map(|goal| goal.name).collect();
@@ -138,34 +139,36 @@ pub(crate) fn run(model: &Model, inquiry: &Inquiry, simulator: &Simulator) -> Re
     let inquiry = &inquiry.by_name(&known, &services, scenario.service_titles());
     let named = inquiry.select(&known, &services)?;
     if let Some(typed) = &inquiry.when {
-        return Ok(with_source(failure::explain(model, typed, &named, simulator)?, model));
+        return Ok(with_source(failure::explain(model, typed, &named, examiner)?, model));
     }
 
-    let run = if inquiry.is_preliminary { Simulator::preliminary_run } else { Simulator::run_for_reasons };
-    let mut explanation = with_source(inquiry.answer_from(run(simulator, model.design()))?, model);
+    if inquiry.is_preliminary {
+        return candidates_for_estate(model, inquiry, examiner);
+    }
+
+    let judgment = examiner.judge_original(model.design(), Scope::default());
+    let mut explanation = with_source(inquiry.answer_from(judgment.report().clone())?, model);
     // An objective with a list has the reason of its worst service, which need not be the one that is asked for.
     if let Some(typed) = inquiry.objective.as_deref().map(folded)
         && named.iter().all(|name| folded(objective_entry(name)) != typed && folded(name) != typed)
         && named.iter().any(|name| services(name).len() > 1)
         && let Some(service) = services(&named[0]).into_iter().find(|service| folded(service) == typed)
     {
-        explanation.measured = simulator.run_for_reasons(&narrowed(model.design(), &named, &service));
+        let services = named.iter().map(|objective| (objective.clone(), vec![service.clone()])).collect();
+        let scope = Scope { services, ..Scope::default() };
+        explanation.measured = examiner.judge_original(model.design(), scope).into_report();
         explanation.objectives = reasons(explanation.measured.clone(), &|one| named.contains(&one.name)).objectives;
     }
     if inquiry.skips_fixes {
         return Ok(explanation);
     }
-    let mut fixer = Fixer::new(model, explanation.report.clone(), simulator);
-    withhold_unproven_passes(&mut explanation.report);
-    let mut missed: Vec<Verdict> = explanation.objectives.iter().map(|one| one.verdict.clone()).collect();
-    missed.retain(|verdict| verdict.verdict == Held::Missed);
-    if inquiry.is_preliminary {
-        explanation.estate_fixes = fixer.candidates_for_estate(&Vec::from_iter(&missed));
-    } else if is_estate(&explanation.report) && !missed.is_empty() && !simulator.is_stopped() {
-        (simulator.on_event)(Event::Explanation(&explanation));
+    let mut fixer = Fixer::new(model, judgment.with_guesses_confirmed(), examiner);
+    let missed = missed_objectives(&explanation);
+    if is_estate(&explanation.report) && !missed.is_empty() && !examiner.is_stopped() {
+        (examiner.on_event)(Event::Explanation(&explanation));
         fixer.find_for_estate(&Vec::from_iter(&missed), &mut |fix| {
             explanation.estate_fixes.push(fix);
-            (simulator.on_event)(Event::Explanation(&explanation));
+            (examiner.on_event)(Event::Explanation(&explanation));
         });
     }
     for position in 0..explanation.objectives.len() {
@@ -174,18 +177,33 @@ pub(crate) fn run(model: &Model, inquiry: &Inquiry, simulator: &Simulator) -> Re
         let tests = scenario.measurements(&scenario.objectives[&verdict.name]);
         let has_failed_test = tests.iter().any(|test| test.seconds > verdict.limit);
         let is_missed = verdict.verdict == Held::Missed && !has_failed_test;
-        if is_missed && !inquiry.skips_single_objectives && !simulator.is_stopped() {
-            (simulator.on_event)(Event::Explanation(&explanation));
+        if is_missed && !inquiry.skips_single_objectives && !examiner.is_stopped() {
+            (examiner.on_event)(Event::Explanation(&explanation));
             let name = explanation.objectives[position].verdict.name.clone();
             fixer.find(&name, &mut |fix| {
                 explanation.objectives[position].fixes.push(fix);
-                (simulator.on_event)(Event::Explanation(&explanation));
+                (examiner.on_event)(Event::Explanation(&explanation));
             });
-            explanation.objectives[position].searched = !simulator.is_stopped();
+            explanation.objectives[position].searched = !examiner.is_stopped();
         }
     }
-    explanation.report.interrupted |= simulator.is_stopped();
+    explanation.report.interrupted |= examiner.is_stopped();
     Ok(explanation)
+}
+
+/// Finds the candidates for the fixes of a whole estate, with mean times.
+fn candidates_for_estate(model: &Model, inquiry: &Inquiry, examiner: &Examiner) -> Result<Explanation, Error> {
+    let screening = examiner.screen_services(model.design());
+    let fixer = Fixer::new(model, screening.figures().clone(), examiner);
+    let mut explanation = with_source(inquiry.answer_from(screening.into_report())?, model);
+    explanation.estate_fixes = fixer.candidates_for_estate(&Vec::from_iter(&missed_objectives(&explanation)));
+    explanation.report.interrupted |= examiner.is_stopped();
+    Ok(explanation)
+}
+
+fn missed_objectives(explanation: &Explanation) -> Vec<Verdict> {
+    let verdicts = explanation.objectives.iter().map(|objective| &objective.verdict);
+    verdicts.filter(|verdict| verdict.verdict == Held::Missed).cloned().collect()
 }
 
 /// Names the file of the model, and the values that override it.
@@ -195,19 +213,6 @@ fn with_source(mut explanation: Explanation, model: &Model) -> Explanation {
     explanation
 }
 
-/// The design in which some objectives judge only one service.
-fn narrowed(design: &Design, objectives: &[String], service: &str) -> Design {
-    let mut design = design.clone();
-    for scenario in design.guesses.iter_mut().chain([&mut design.scenario]) {
-        for name in objectives {
-            if let Some(target @ (Objective::Rto(_) | Objective::Rpo(_))) = scenario.objectives.get_mut(name) {
-                target.narrow_to(service);
-            }
-        }
-    }
-    design
-}
-
 fn reasons(report: Report, is_wanted: &dyn Fn(&Verdict) -> bool) -> Explanation {
     let explained = |verdict: &Verdict| ExplainedObjective {
         verdict: verdict.with_worst_case(),
@@ -215,10 +220,7 @@ fn reasons(report: Report, is_wanted: &dyn Fn(&Verdict) -> bool) -> Explanation 
         searched: false,
         fixes: Vec::new(),
     };
-    // The search for fixes needs the simulated verdicts.
-    let mut shown = report.clone();
-    withhold_unproven_passes(&mut shown);
-    let objectives = shown.objectives.iter().filter(|verdict| is_wanted(verdict)).map(explained).collect();
+    let objectives = report.objectives.iter().filter(|verdict| is_wanted(verdict)).map(explained).collect();
     Explanation {
         file: None,
         when: None,

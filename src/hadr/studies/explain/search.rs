@@ -5,16 +5,18 @@
 //! each remedy is bisected to its mildest edit that still passes, or dropped. Counts are not monotonic, so
 //! that edit passes but need not be the least. If it makes something else worse, the next stronger edits are tried.
 
-use super::simulator::{Simulator, Times};
+use super::examiner::Examiner;
 use crate::fix::{Clues, Means, Plan, Remedy, obstacles, remedies};
 use crate::model::Model;
 use crate::studies::event::Event;
 use hadr_core::ordering::SharedSort;
 use hadr_results::estate::is_estate;
 use hadr_results::failure::overload::{above_capacity, overloads};
+use hadr_results::objective::decision::Measured;
 use hadr_results::{Held, Metric, Report, Scope, Verdict};
 use hadr_scenario::Setting;
 use hadr_scenario::model::serialize::scenario_digest;
+use hadr_study::{Screening, Times};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -48,15 +50,13 @@ pub(super) struct Search<'a> {
     model: &'a Model,
     report: &'a Report,
     missed: &'a Verdict,
-    simulator: &'a Simulator<'a>,
+    examiner: &'a Examiner<'a>,
     /// By the digest of the design, and the only case.
-    probes: BTreeMap<(String, Option<String>), Rc<Report>>,
+    probes: BTreeMap<(String, Option<String>), Rc<Screening>>,
     probes_left: usize,
     pub times: Times,
     /// Whether probes keep to the deciding failure, and leave the others to the full run.
     is_narrow: bool,
-    /// Whether a design suffices if only an open question keeps it from passing.
-    pub allows_questions: bool,
 }
 
 impl<'a> Search<'a> {
@@ -64,18 +64,13 @@ impl<'a> Search<'a> {
         model: &'a Model,
         report: &'a Report,
         objective: &str,
-        simulator: &'a Simulator<'a>,
+        examiner: &'a Examiner<'a>,
         times: Times,
     ) -> Self {
         let missed = report.objectives.iter().find(|verdict| verdict.name == objective).expect("it has been judged");
         let is_narrow = times == Times::Mean && missed.metric == Metric::TimeToRecover && is_estate(report);
         let probes = BTreeMap::new();
-        Self { model, report, missed, simulator, probes, probes_left: 0, times, is_narrow, allows_questions: false }
-    }
-
-    /// Whether some probe has passed but for an open question.
-    pub fn has_met_question(&self) -> bool {
-        self.probes.values().any(|report| has_question(self.verdict(report)))
+        Self { model, report, missed, examiner, probes, probes_left: 0, times, is_narrow }
     }
 
     /// Whether the trial with mean times misses the objective too. False for a pair, whose probes mean times decide
@@ -93,30 +88,34 @@ impl<'a> Search<'a> {
     /// Returns whether a fix was accepted.
     pub fn run(&mut self, reach: Reach, accept: Accept) -> bool {
         self.probes_left = if self.is_annual() { ANNUAL_PROBES } else { PROBES };
-        self.extend((&Plan::default(), self.model, self.report), reach, accept)
+        self.extend(&Plan::default(), self.model, None, reach, accept)
     }
 
-    /// Whether a design meets the objective in every case, without a new overload.
+    /// Whether a design is within the limit in every case, without a new overload. Only a judgment can confirm it.
     pub fn passes(&mut self, model: &Model) -> bool {
         [deciding_case(self.missed), self.widest_case()].into_iter().all(|case| {
-            let report = self.probe(model, case);
-            suffices(self.verdict(&report), self.allows_questions)
-                && is_reliable(&report)
-                && !has_new_overload(self.report, &report)
+            let screening = self.probe(model, case);
+            let report = screening.figures();
+            self.is_within_limit(&screening) && is_reliable(report) && !has_new_overload(self.report, report)
         })
     }
 
-    /// `model` has the edits of `plan`, and `report` judges it in all cases. Returns whether a fix was accepted.
+    /// `model` has the edits of `plan`, and `screening` has its figures in all cases, unless it is the original design.
+    /// Returns whether a fix was accepted.
     fn extend(
         &mut self,
-        (plan, model, report): (&Plan, &Model, &Report),
+        plan: &Plan,
+        model: &Model,
+        screening: Option<&Screening>,
         Reach { first, further, depth }: Reach,
         accept: Accept,
     ) -> bool {
+        let report = screening.map_or(self.report, Screening::figures);
         let verdict = self.verdict(report);
-        let case = deciding_case(verdict);
+        let is_within_limit = screening.is_some_and(|screening| self.is_within_limit(screening));
+        let case = if is_within_limit { None } else { deciding_case(verdict) };
         let alone = case.map(|case| self.probe(model, Some(case)));
-        let before = alone.as_deref().unwrap_or(report);
+        let before = alone.as_deref().map_or(report, Screening::figures);
         let reason = verdict.reason.as_ref().or(before.reason(&verdict.name));
         let clues = Clues::new(model.design(), model.stated(), report, verdict, reason);
 
@@ -140,7 +139,7 @@ impl<'a> Search<'a> {
                     return true;
                 }
             } else if depth > 1 && self.is_progress(before, &after) {
-                helpful.push((self.verdict(&after).value.max(verdict.limit), plan, model));
+                helpful.push((self.verdict(after.figures()).value.max(verdict.limit), plan, model));
             }
         }
         // Of remedies that help about equally, the smaller change stays first.
@@ -150,8 +149,8 @@ impl<'a> Search<'a> {
             if self.is_over() {
                 return false;
             }
-            let report = self.probe(model, self.widest_case());
-            if self.extend((plan, model, &report), Reach { first: further, further, depth: depth - 1 }, accept) {
+            let screening = self.probe(model, self.widest_case());
+            if self.extend(plan, model, Some(&screening), Reach { first: further, further, depth: depth - 1 }, accept) {
                 return true;
             }
         }
@@ -160,20 +159,24 @@ impl<'a> Search<'a> {
 
     /// `passes`, but first in the case that decided so far.
     fn meets(&mut self, model: &Model, case: Option<&str>) -> bool {
-        let report = self.probe(model, case);
-        suffices(self.verdict(&report), self.allows_questions) && self.passes(model)
+        let screening = self.probe(model, case);
+        self.is_within_limit(&screening) && self.passes(model)
+    }
+
+    fn is_within_limit(&self, screening: &Screening) -> bool {
+        screening.measured(&self.missed.name) == Measured::WithinLimit
     }
 
     /// Relaxes a plan that passes, and returns whether that or a slightly stronger one is accepted.
     fn offer(&mut self, plan: Plan, accept: Accept) -> bool {
         let relaxed = plan.clone().relaxed(&mut |milder| {
-            !self.simulator.is_stopped() && built(self.model, milder).is_some_and(|model| self.passes(&model))
+            !self.examiner.is_stopped() && built(self.model, milder).is_some_and(|model| self.passes(&model))
         });
         if built(self.model, &relaxed).is_some_and(|model| accept(&model, &relaxed)) {
             return true;
         }
         for stronger in relaxed.next_towards(&plan, RETRIES) {
-            if !self.simulator.is_stopped()
+            if !self.examiner.is_stopped()
                 && let Some(model) = built(self.model, &stronger)
                 && self.passes(&model)
                 && accept(&model, &stronger)
@@ -190,18 +193,19 @@ impl<'a> Search<'a> {
     }
 
     fn is_over(&self) -> bool {
-        self.probes_left == 0 || self.simulator.is_stopped()
+        self.probes_left == 0 || self.examiner.is_stopped()
     }
 
     /// Whether the figure falls, or another obstacle appears behind one that is gone.
-    fn is_progress(&self, before: &Report, after: &Report) -> bool {
+    fn is_progress(&self, before: &Report, screening: &Screening) -> bool {
+        let after = screening.figures();
         let [old, new] = [before, after].map(|report| self.verdict(report));
         let [old_obstacles, new_obstacles] = [old, new].map(|verdict| obstacles(verdict.reason.as_ref()));
         let is_cleared = old_obstacles.first().is_some_and(|first| {
             new_obstacles.iter().all(|other| (other.kind, other.chain.last()) != (first.kind, first.chain.last()))
         });
         let lowest_old = old.interval.map_or(old.value, |(low, _)| low);
-        is_reliable(after) && (new.verdict == Held::Met || new.value < PROGRESS * lowest_old || is_cleared)
+        is_reliable(after) && (self.is_within_limit(screening) || new.value < PROGRESS * lowest_old || is_cleared)
     }
 
     /// Adds each remedy with its strongest edit that is valid. None if none has one.
@@ -220,15 +224,15 @@ impl<'a> Search<'a> {
     }
 
     /// An edit can rename a case, as when an instance becomes a primary. Then all cases are judged.
-    fn probe(&mut self, model: &Model, case: Option<&str>) -> Rc<Report> {
+    fn probe(&mut self, model: &Model, case: Option<&str>) -> Rc<Screening> {
         let key = (scenario_digest(&model.design().scenario), case.map(String::from));
         let tried = self.probes.len();
-        let report = Rc::clone(self.probes.entry(key).or_insert_with(|| {
-            (self.simulator.on_event)(Event::FixSearch { objective: &self.missed.name, tried });
+        let screening = Rc::clone(self.probes.entry(key).or_insert_with(|| {
+            (self.examiner.on_event)(Event::FixSearch { objective: &self.missed.name, tried });
             self.probes_left = self.probes_left.saturating_sub(1);
-            Rc::new(self.simulator.probe(model.design(), self.missed, case, self.times))
+            Rc::new(self.examiner.screen_objective(model.design(), self.missed, case, self.times))
         }));
-        if case.is_some() && report.losses.is_empty() { self.probe(model, None) } else { report }
+        if case.is_some() && screening.figures().losses.is_empty() { self.probe(model, None) } else { screening }
     }
 
     /// A run that was cut short may have no verdict, and counts as a miss.
@@ -238,15 +242,6 @@ impl<'a> Search<'a> {
     {
         report.objectives.iter().find(|verdict| verdict.name == self.missed.name).unwrap_or(self.missed)
     }
-}
-
-pub(super) fn has_question(verdict: &Verdict) -> bool {
-    verdict.open_questions().next().is_some()
-}
-
-/// See `Search::allows_questions`.
-pub(super) fn suffices(verdict: &Verdict, allows_questions: bool) -> bool {
-    verdict.verdict == Held::Met || allows_questions && has_question(verdict)
 }
 
 /// None if the edits give an error or a new warning.

@@ -1,6 +1,7 @@
 //! Which failures get a row of their own.
 
 use super::{is_covered, rounds};
+use crate::execution::scope::Pairs;
 use crate::failures::case::Case;
 use crate::failures::incident;
 use crate::failures::singles::{RowKey, Single, Singles};
@@ -35,7 +36,7 @@ impl Listing {
     ///
     /// A list without failure rates has only the failures that it names, unless another one is asked for.
     pub fn new(study: &FailureStudy, typed: Option<&str>) -> Self {
-        if study.scenario.is_list_without_rates() && !study.context.plan.request.is_stress {
+        if study.scenario.is_list_without_rates() && study.context.plan.scope.pairs != Pairs::All {
             let named = Self::of(study, |case| case.disruption.is_scripted() || is_covered(case, study));
             if typed.is_none_or(|typed| named.listed.iter().any(|case| same_name(&case.disruption.name, typed))) {
                 return named;

@@ -8,7 +8,6 @@ use super::first::First;
 use super::pair::{Pair, Worst};
 use super::search::Search;
 use super::windows::roundest;
-use crate::execution::plan::Request;
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::goal::Goal;
@@ -43,7 +42,6 @@ pub(super) struct LateDelays<'a> {
     usual: &'a Search,
     study: &'a FailureStudy<'a>,
     candidates: &'a Candidates<'a>,
-    request: &'a Request,
     /// Finished searches, by the bits of the confidence. Objectives share them.
     searches: SortedMap<u64, Vec<Search>>,
 }
@@ -55,13 +53,8 @@ pub(super) struct Found<'a> {
 }
 
 impl<'a> LateDelays<'a> {
-    pub fn new(
-        usual: &'a Search,
-        study: &'a FailureStudy<'a>,
-        candidates: &'a Candidates<'a>,
-        request: &'a Request,
-    ) -> Self {
-        Self { usual, study, candidates, request, searches: SortedMap::new() }
+    pub fn new(usual: &'a Search, study: &'a FailureStudy<'a>, candidates: &'a Candidates<'a>) -> Self {
+        Self { usual, study, candidates, searches: SortedMap::new() }
     }
 
     pub fn of_objective(&mut self, objective: usize, goal: &Goal) -> Found<'_> {
@@ -82,7 +75,7 @@ impl<'a> LateDelays<'a> {
 
     /// One search with the first deviation of each failure, one with the second, and so on.
     fn search(&self, test: &BinomialTest) -> Vec<Search> {
-        let Self { usual, study, candidates, request, .. } = *self;
+        let Self { usual, study, candidates, .. } = *self;
         let work = |study: &FailureStudy, trial: &mut Trial, first: &First| deviations(&first.case, test, study, trial);
         let mut all = Vec::new();
         study.map_trials(usual.firsts.all.iter(), work, |deviations| all.push(deviations));
@@ -92,7 +85,7 @@ impl<'a> LateDelays<'a> {
             // A failure with fewer deviations gets the default one, for which `deviating` tries no pairs.
             let chosen: Vec<Deviation> =
                 all.iter().map(|deviations| deviations.get(rank).copied().unwrap_or_default()).collect();
-            searches.push(usual.deviating(&chosen, study, candidates, request));
+            searches.push(usual.deviating(&chosen, study, candidates));
         }
         searches
     }

@@ -12,6 +12,7 @@ use hadr_results::comparison::series::Series;
 use hadr_results::figure::amount::{beside, time, yearly};
 use hadr_results::figure::basis::{AssumedKind, Basis};
 use hadr_results::figure::cut_set::{CauseKind, CutSet};
+use hadr_results::objective::decision::{Measured, decide};
 use hadr_results::objective::reason::{Arithmetic, TermKind};
 use hadr_results::{Condition, FULL_SERVICE, Figure, FigureId, Held, Measure, Metric, Report, Row, Scorecard, Verdict};
 
@@ -95,13 +96,13 @@ impl<'a> Entry<'a> {
         let Some(objective) = &self.objective else { return self.against_stated };
         let [_, low, high] = self.figure.extent();
         let is_worst = objective.figure.as_ref().is_none_or(|id| id.of == self.figure.id.of);
-        let rests_on_inputs = objective
-            .interval
-            .is_some_and(|interval| Held::of_interval(interval, objective.limit) != objective.verdict);
+        let rests_on_inputs = objective.interval.is_some_and(|interval| {
+            Measured::of_interval(interval, objective.limit) != Measured::behind(objective.verdict)
+        });
         Some(if is_worst || rests_on_inputs {
             objective.verdict
         } else {
-            Held::of_interval((low, high), objective.limit)
+            decide(Measured::of_interval((low, high), objective.limit), &[])
         })
     }
 

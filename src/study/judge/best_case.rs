@@ -6,10 +6,14 @@
 //!
 //! A pass needs a required time only if it is a miss with the former ones.
 
+use super::Judge;
+use crate::execution::scope::{Failures, Scope};
+use crate::execution::screen::{Screen, Times};
+use crate::execution::sections::Sections;
 use hadr_core::value::{DataRate, Law, Span};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::schedule::{Activity, BestCase, BestCases, FormerMisses, Schedule, ServiceRecovery};
-use hadr_results::{Held, Kind, Metric, Report, Scope, ServiceFigure, Verdict};
+use hadr_results::{Held, Kind, Metric, Report, ServiceFigure, Verdict};
 use hadr_scenario::meaning::Aspect;
 use hadr_scenario::model::{Doubted, Person, Replication, Service};
 use hadr_scenario::{Design, KeyPath, Scenario, without_place};
@@ -19,21 +23,26 @@ const NO_TIME: Span = Span(0.0);
 /// A size is positive.
 const LEAST_BYTES: f64 = 1.0;
 
-/// `probe` judges the RTOs of a design in one failure. It returns none if the study is stopped.
-pub(super) fn add(report: &mut Report, design: &Design, probe: &dyn Fn(&Design, &str) -> Option<Report>) {
+/// Adds the best case of each service that misses an RTO.
+pub(super) fn add(report: &mut Report, design: &Design, judge: &Judge) {
     let failures = failures_with_misses(report);
     let has_guesses = design.scenario.is_list() || design.guessed().next().is_some();
     if failures.is_empty() || report.interrupted || !has_guesses {
         return;
     }
     let Some(best) = without_guessed_times(design) else { return };
-    let Some(probes) = failures.into_iter().map(|failure| probe(&best, failure)).collect::<Option<Vec<_>>>() else {
+    let mut screenings = Vec::new();
+    for failure in failures {
+        let scope = Scope::of_rtos(&best.scenario, failure);
+        screenings.push(judge.screen(&best, &scope, Sections::VERDICTS, &Screen::new(Times::Random).with_services()));
+    }
+    if judge.is_stopped() {
         report.interrupted = true;
         return;
-    };
+    }
     // By objective and service: the worst of the best cases.
     let mut times: BTreeMap<(&str, &str), f64> = BTreeMap::new();
-    for verdict in probes.iter().flat_map(|probe| &probe.objectives) {
+    for verdict in screenings.iter().flat_map(|screening| &screening.figures().objectives) {
         for figure in &verdict.services {
             let time = times.entry((&verdict.name, &figure.service)).or_default();
             *time = time.max(figure.value);
@@ -52,19 +61,21 @@ pub(super) fn add(report: &mut Report, design: &Design, probe: &dyn Fn(&Design, 
     report.best_cases = best_cases;
 }
 
-/// `probe` judges all objectives of a design. It returns none if the study is stopped.
-pub(super) fn add_former_misses(report: &mut Report, design: &Design, probe: &dyn Fn(&Design) -> Option<Report>) {
+/// Adds the services that would miss a target if the times that the design requires had their former values.
+pub(super) fn add_former_misses(report: &mut Report, design: &Design, judge: &Judge) {
     let mut figures = report.objectives.iter().flat_map(|verdict| &verdict.services);
     if report.interrupted || !figures.any(|figure| figure.verdict != Held::Missed) {
         return;
     }
     let Some(former) = with_former_times(design) else { return };
-    let Some(probe) = probe(&former) else {
+    let scope = Scope::of_failures(Failures::fewest_for(&former.scenario));
+    let screening = judge.screen(&former, &scope, Sections::VERDICTS, &Screen::new(Times::Random).with_services());
+    if judge.is_stopped() {
         report.interrupted = true;
         return;
-    };
+    }
     let mut misses = FormerMisses::new();
-    for verdict in probe.objectives {
+    for verdict in screening.into_report().objectives {
         for figure in verdict.services.into_iter().filter(|figure| figure.value > verdict.limit) {
             misses.entry(verdict.name.clone()).or_default().insert(figure.service);
         }
@@ -82,7 +93,11 @@ fn failures_with_misses(report: &Report) -> BTreeSet<&str> {
     let is_disaster = |when: &str| report.losses.iter().any(|one| one.name == when && one.kind == Kind::Disaster);
     let mut failures = BTreeSet::new();
     for miss in missed_rtos(report) {
-        failures.extend(miss.when.as_deref().filter(|when| matches!(Scope::of(when), Scope::Failure(_))));
+        failures.extend(
+            miss.when
+                .as_deref()
+                .filter(|when| matches!(hadr_results::Scope::of(when), hadr_results::Scope::Failure(_))),
+        );
         let missed = miss.failures.iter().filter(|failure| failure.verdict == Held::Missed);
         failures.extend(missed.map(|failure| failure.when.as_str()).filter(|when| is_disaster(when)));
     }

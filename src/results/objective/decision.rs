@@ -1,0 +1,122 @@
+//! The rule that gives every verdict: from what a figure shows, and from the doubts that are open.
+
+use super::verdict::{Held, ServiceFigure, Verdict};
+
+/// How a figure compares with its limit. It is no verdict, since a doubt can still reverse it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Measured {
+    WithinLimit,
+    AboveLimit,
+    /// The trials do not tell on which side of the limit the figure is.
+    TooClose,
+    /// Nothing was simulated that could have exceeded the limit.
+    Untested,
+}
+
+/// A reason not to take a figure at its word.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Doubt {
+    /// The file leaves something open whose other answer would miss the limit.
+    OpenQuestion,
+    /// Nothing has looked for open questions, as in a screening or an interrupted study.
+    Unchallenged,
+    /// The model leaves out something that is known to make the figure worse.
+    Unmodeled,
+    /// An application is within its limit only with a guess or a questioned cell.
+    GuessedPass,
+    /// An application is above its limit only with a guess or a questioned cell.
+    GuessedMiss,
+    /// A search for the worst case has ended early.
+    IncompleteSearch,
+    /// Other values of the uncertain inputs give another verdict.
+    UncertainInputs,
+    /// A real test has measured a figure above the limit.
+    MissedInTest,
+}
+
+/// Gives the verdict on a figure. A miss is a FAIL and a figure within its limit a PASS, unless a doubt could reverse it.
+pub fn decide(measured: Measured, doubts: &[Doubt]) -> Held {
+    if doubts.contains(&Doubt::MissedInTest) {
+        return Held::Missed;
+    }
+    if doubts.iter().any(|doubt| doubt.could_reverse(measured)) {
+        return Held::Undecided;
+    }
+    match measured {
+        Measured::WithinLimit => Held::Met,
+        Measured::AboveLimit => Held::Missed,
+        Measured::TooClose => Held::Undecided,
+        Measured::Untested => Held::Untested,
+    }
+}
+
+impl Doubt {
+    fn could_reverse(self, measured: Measured) -> bool {
+        match self {
+            Self::OpenQuestion | Self::Unchallenged | Self::Unmodeled | Self::GuessedPass => {
+                measured == Measured::WithinLimit
+            }
+            Self::GuessedMiss => measured == Measured::AboveLimit,
+            Self::IncompleteSearch | Self::MissedInTest => measured != Measured::AboveLimit,
+            Self::UncertainInputs => true,
+        }
+    }
+}
+
+impl Measured {
+    /// Compares a figure that has no sampling error.
+    pub fn exactly(is_within_limit: bool) -> Self {
+        if is_within_limit { Self::WithinLimit } else { Self::AboveLimit }
+    }
+
+    /// Takes the result of a statistical test of the limit, which is none if the test is inconclusive.
+    pub fn of_test(holds: Option<bool>) -> Self {
+        holds.map_or(Self::TooClose, Self::exactly)
+    }
+
+    /// Compares the confidence interval of an estimate with a limit.
+    pub fn of_interval((low, high): (f64, f64), limit: f64) -> Self {
+        if high <= limit {
+            Self::WithinLimit
+        } else if low > limit {
+            Self::AboveLimit
+        } else {
+            Self::TooClose
+        }
+    }
+
+    /// Recovers the comparison from a verdict that was decided without doubts.
+    pub fn behind(verdict: Held) -> Self {
+        match verdict {
+            Held::Met => Self::WithinLimit,
+            Held::Missed => Self::AboveLimit,
+            Held::Undecided => Self::TooClose,
+            Held::Untested => Self::Untested,
+        }
+    }
+}
+
+impl Verdict {
+    /// Records how its figure compares with its limit.
+    #[doc(hidden)]
+    pub fn measure(&mut self, measured: Measured) {
+        self.verdict = decide(measured, &[]);
+    }
+
+    /// Adds a doubt that its own trials have raised.
+    #[doc(hidden)]
+    pub fn doubt(&mut self, doubt: Doubt) {
+        self.verdict = decide(Measured::behind(self.verdict), &[doubt]);
+    }
+}
+
+impl ServiceFigure {
+    /// Takes the value and the verdict of another failure or search, each if it is worse.
+    #[doc(hidden)]
+    pub fn worsen(&mut self, value: f64, verdict: Held) {
+        self.value = self.value.max(value);
+        if verdict.rank() < self.verdict.rank() {
+            self.verdict = verdict;
+        }
+    }
+}

@@ -1,0 +1,104 @@
+//! The second step of a judgment: the doubts that could reverse what the trials have measured.
+
+use super::judgment::Screening;
+use super::{Judge, best_case};
+use crate::execution::plan::Sampling;
+use crate::execution::sections::{Content, Sections};
+use crate::goal::names_applications;
+use crate::{conditions, findings, reasons};
+use hadr_results::Report;
+use hadr_results::estate::{is_estate, object_to_guesses};
+use hadr_results::findings::add_bases;
+use hadr_results::objective::decision::Doubt;
+use hadr_results::report::ruling::{Objection, Part, Ruling};
+use hadr_results::report::{evidence, inputs};
+use hadr_scenario::Design;
+
+/// What the trials of a design have measured.
+pub(super) struct Figures {
+    /// Its verdicts are only comparisons with the limits, and its conditions only candidates.
+    pub report: Report,
+    /// The reports for other values of the uncertain inputs.
+    pub alternatives: Vec<Report>,
+}
+
+/// Raises the doubts that need no further trials: uncertain inputs, open questions and real tests. The findings come last,
+/// since some are about these verdicts.
+pub(super) fn figures(Figures { report, alternatives }: Figures, design: &Design) -> Ruling {
+    let mut ruling = Ruling::new(report);
+    ruling.challenge(|report| inputs::object(report, &alternatives));
+    if alternatives.len() < design.guesses.len() {
+        ruling.challenge(|report| to_all_objectives(report, Doubt::Unchallenged));
+    }
+    // The guesses behind a verdict are found from the located keys of its reason.
+    ruling.describe(|report| {
+        add_bases(report, design);
+        reasons::locate_keys(report, design);
+    });
+    ruling.challenge(|report| {
+        conditions::settle(report, design);
+        open_questions(report)
+    });
+    ruling.challenge(|report| evidence::object(report, &design.scenario));
+    ruling.describe(|report| findings::complete(report, design));
+    ruling
+}
+
+/// Decides the report of the failures for a reader who gets it before the annual estimate. It has no pass that a later
+/// challenge could take back.
+pub(super) fn early_report(report: Report, design: &Design) -> Report {
+    let mut ruling = with_open_questions(report, design);
+    ruling.challenge(|report| evidence::object(report, &design.scenario));
+    let is_unchecked = ruling.report().has_unchecked_pass();
+    if is_unchecked || !design.guesses.is_empty() || names_applications(&design.scenario) {
+        return Screening::new(ruling).into_report();
+    }
+    ruling.into_report()
+}
+
+/// Raises only the open questions of a report of failures.
+pub(super) fn with_open_questions(report: Report, design: &Design) -> Ruling {
+    let mut ruling = Ruling::new(report);
+    ruling.challenge(|report| {
+        conditions::settle_questions(report, design);
+        open_questions(report)
+    });
+    ruling
+}
+
+impl Judge<'_> {
+    /// Repeats the failures with other values of the guesses, and raises a doubt about each verdict on an application
+    /// that rests on one.
+    pub(super) fn challenge_guesses(&self, ruling: &mut Ruling, design: &Design, sections: Sections) {
+        // Outside an estate, those figures decide nothing, and only a whole report shows them.
+        if !is_estate(ruling.report()) && sections.content != Content::Whole {
+            return;
+        }
+        let judge = Judge { sampling: Sampling { trial: None, ..self.sampling }, ..self.aside() };
+        ruling.describe(|report| {
+            best_case::add(report, design, &judge);
+            best_case::add_former_misses(report, design, &judge);
+        });
+        ruling.challenge(object_to_guesses);
+    }
+}
+
+/// Each open question concerns its objective, all services of that, and the failure that it names.
+fn open_questions(report: &Report) -> Vec<Objection> {
+    let mut objections = Vec::new();
+    for (number, objective) in report.objectives.iter().enumerate() {
+        for question in objective.open_questions() {
+            let mut parts = vec![Part::Whole, Part::AllServices];
+            if let Some(failure) = report.losses.iter().find(|failure| question.failure() == Some(&failure.label())) {
+                parts.push(Part::Failure(failure.name.clone()));
+            }
+            objections.extend(Objection::to_parts(number, &parts, Doubt::OpenQuestion));
+        }
+    }
+    objections
+}
+
+fn to_all_objectives(report: &Report, doubt: Doubt) -> Vec<Objection> {
+    let numbers = 0..report.objectives.len();
+    numbers.flat_map(|number| Objection::to_parts(number, &[Part::Whole, Part::AllServices], doubt)).collect()
+}

@@ -1,0 +1,88 @@
+//! The two results of a judge. Only a [`Judgment`] can hold a pass.
+
+use hadr_results::objective::decision::{Doubt, Measured};
+use hadr_results::report::ruling::{Objection, Part, Ruling};
+use hadr_results::{Held, Report, Verdict};
+use std::collections::BTreeMap;
+
+/// The verdicts on a design, after every challenge.
+pub struct Judgment {
+    ruling: Ruling,
+}
+
+impl Judgment {
+    pub(super) fn new(mut ruling: Ruling) -> Self {
+        // An interruption can come before the search for open questions has ended.
+        let is_unchecked = |verdict: &Verdict| verdict.conditions.is_none();
+        ruling.challenge(|report| unchallenged(report, &is_unchecked, &ALL_PARTS));
+        Self { ruling }
+    }
+
+    pub fn report(&self) -> &Report {
+        self.ruling.report()
+    }
+
+    pub fn into_report(self) -> Report {
+        self.ruling.into_report()
+    }
+
+    /// Returns the report as it would be if the guesses of a list were confirmed. A search for fixes reads it to tell an
+    /// application that is at risk from one that is unproven, and must not show it.
+    pub fn with_guesses_confirmed(&self) -> Report {
+        let mut ruling = self.ruling.clone();
+        ruling.withdraw(&[Doubt::GuessedPass, Doubt::GuessedMiss]);
+        ruling.into_report()
+    }
+}
+
+/// The figures of a design that nothing has challenged. An objective that is within its limit is inconclusive.
+pub struct Screening {
+    ruling: Ruling,
+    /// How the figure of each objective compares with its limit, by the name of the objective.
+    measured: BTreeMap<String, Measured>,
+}
+
+impl Screening {
+    pub(super) fn new(mut ruling: Ruling) -> Self {
+        let mut measured = BTreeMap::new();
+        for objective in &ruling.report().objectives {
+            measured.insert(objective.name.clone(), Measured::behind(objective.verdict));
+        }
+        ruling.challenge(|report| unchallenged(report, &|_| true, &[Part::Whole, Part::AllServices]));
+        Self { ruling, measured }
+    }
+
+    /// Returns how the figure of an objective compares with its limit. A study that was cut short may not have tested it.
+    pub fn measured(&self, objective: &str) -> Measured {
+        self.measured.get(objective).copied().unwrap_or(Measured::Untested)
+    }
+
+    /// Returns the figures for a search to read. Each failure of an objective still says whether it is within the limit.
+    pub fn figures(&self) -> &Report {
+        self.ruling.report()
+    }
+
+    /// Returns the objectives whose figures are above their limits.
+    pub fn misses(&self) -> impl Iterator<Item = &Verdict> {
+        self.figures().objectives.iter().filter(|objective| objective.verdict == Held::Missed)
+    }
+
+    /// Returns a report to show, in which not even a single failure has a pass.
+    pub fn into_report(mut self) -> Report {
+        self.ruling.challenge(|report| unchallenged(report, &|_| true, &[Part::AllFailures]));
+        self.ruling.into_report()
+    }
+}
+
+const ALL_PARTS: [Part; 3] = [Part::Whole, Part::AllServices, Part::AllFailures];
+
+/// Withholds the passes of some parts of the objectives that `is_unchallenged` selects.
+fn unchallenged(report: &Report, is_unchallenged: &dyn Fn(&Verdict) -> bool, parts: &[Part]) -> Vec<Objection> {
+    let mut objections = Vec::new();
+    for (number, objective) in report.objectives.iter().enumerate() {
+        if is_unchallenged(objective) {
+            objections.extend(Objection::to_parts(number, parts, Doubt::Unchallenged));
+        }
+    }
+    objections
+}

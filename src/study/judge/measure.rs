@@ -1,0 +1,215 @@
+//! The first step of a judgment: the trials of the failures, the annual estimate, and both again for other values of the
+//! uncertain inputs.
+
+use super::challenge::{self, Figures};
+use super::reuse::{BaselineWork, Reuse};
+use super::{Judge, passing_services};
+use crate::annual::Baseline;
+use crate::execution::context::Context;
+use crate::execution::plan::{StudyPlan, Task, TrialCount};
+use crate::execution::reference::Reference;
+use crate::execution::reuse::Memo;
+use crate::execution::scope::{Extent, Failures, Scope, Year};
+use crate::execution::screen::{Screen, Times};
+use crate::execution::sections::Sections;
+use crate::goal::Goal;
+use crate::year::{self, Planning};
+use crate::{failback, findings, impact};
+use hadr_core::checkpoint::Role;
+use hadr_results::objective::exceeded::ExceededKind;
+use hadr_results::{Held, Report, Verdict};
+use hadr_scenario::{Design, Scenario};
+
+/// The result of the trials of one scenario.
+struct Simulated {
+    report: Report,
+    /// The sampling plan of the annual estimate, if one was made.
+    annual: Option<Baseline>,
+}
+
+impl Judge<'_> {
+    pub(super) fn measure(&self, design: &Design, task: Task) -> Figures {
+        let Simulated { mut report, annual } = self.simulate_design(design, task);
+        identify(&mut report, design, self.sampling.seed);
+        let alternatives = self.vary_uncertain_inputs(design, task, annual.as_ref(), &mut report);
+        self.reuse.keep_if_baseline(|| BaselineWork { annual, failures: self.record_reference(design, task) });
+        Figures { report, alternatives }
+    }
+
+    fn simulate_design(&self, design: &Design, task: Task) -> Simulated {
+        let scenario = &design.scenario;
+        let system = self.shortcuts.compile(scenario);
+        let mut goals = Goal::all(scenario, &system);
+        let mut plan = StudyPlan::new(task, self.sampling, &goals);
+        plan.count = TrialCount::of(design, plan.trials);
+        for goal in &mut goals {
+            goal.covers_all = plan.measures_all();
+        }
+
+        let own_memo;
+        let mut context = self.context(scenario, &system, &goals, plan);
+        context.memo = self.reuse.memo_for(design, self.sampling.seed);
+        // Trials that other designs reuse must be whole.
+        if context.memo.is_none() && !task.scope.optional_passes.is_empty() {
+            context.plan.optional_passes = &task.scope.optional_passes;
+            // The memo keeps the annual estimate for the report.
+            own_memo = Memo::new(scenario, self.sampling.seed);
+            context.memo = Some(&own_memo);
+            context.plan.misses_annual =
+                task.scope.year == Year::Estimated && year::misses_objective(&context, scenario);
+        }
+
+        let mut report = self.simulate_failures_once(&context, design);
+        let annual = add_year(&context, scenario, self.reuse.planning(), &mut report);
+        if task.sections.has_failback_estimate
+            && let Some(annual) = &annual
+        {
+            failback::weigh(&context, scenario, annual, &mut report);
+        }
+        add_problems(context, &mut report);
+        Simulated { report, annual }
+    }
+
+    /// Simulates the failures, unless an earlier judgment of the design has kept their result.
+    fn simulate_failures_once(&self, context: &Context, design: &Design) -> Report {
+        let Some(kept) = self.reuse.kept_failures() else { return self.simulate_failures(context, design) };
+        if let Some(report) = kept.get() {
+            return report.clone();
+        }
+        let report = self.simulate_failures(context, design);
+        if context.is_without_problems() {
+            kept.get_or_init(|| report.clone());
+        }
+        report
+    }
+
+    /// Simulates the failures and incidents. The report is empty if another process does that.
+    fn simulate_failures(&self, context: &Context, design: &Design) -> Report {
+        let task = impact::Task { design: Some(design), on_preview: self.on_preview };
+        let Some(mut report) = impact::report(context, &design.scenario, task) else {
+            return impact::empty(&design.scenario, context.system);
+        };
+        passing_services::revise(&mut report, context, design, &|narrowed, task| {
+            self.aside().simulate_design(narrowed, task).report
+        });
+        // Whoever shows these verdicts early must know if they cannot be trusted.
+        report.unsettled = context.unsettled.lock().map(|all| all.iter().cloned().collect()).unwrap_or_default();
+        if let Some(on_failures) = self.on_failures {
+            on_failures(&challenge::early_report(report.clone(), design));
+        }
+        report
+    }
+
+    /// Returns the reports for the other values of a design's uncertain inputs, with the sampling plan of `annual`. They
+    /// end at the first that is interrupted or exceeds a limit, which is recorded in `report`.
+    fn vary_uncertain_inputs(
+        &self,
+        design: &Design,
+        task: Task,
+        annual: Option<&Baseline>,
+        report: &mut Report,
+    ) -> Vec<Report> {
+        let mut alternatives = Vec::new();
+        if design.guesses.is_empty() || !report.exceeded_limits.is_empty() {
+            return alternatives;
+        }
+        let annual = annual.cloned().map(Baseline::without_screening);
+        let screen = Screen::new(task.screen.map_or(Times::Random, |screen| screen.times));
+        let scope = Scope { pairs: task.scope.pairs.for_verdicts(), ..task.scope.clone() };
+        let task = Task { scope: &scope, sections: Sections::VERDICTS, screen: Some(&screen) };
+        let mut judge = Judge { reuse: Reuse::Nothing, ..*self };
+        for scenario in &design.guesses {
+            if let Some(checkpoint) = &mut judge.checkpoint {
+                checkpoint.alternative += 1;
+            }
+            let alternative = judge.simulate_alternative(scenario, task, Planning::like(annual.as_ref()));
+            if alternative.interrupted || !alternative.exceeded_limits.is_empty() {
+                report.interrupted |= alternative.interrupted;
+                report.add_exceeded(alternative.exceeded.iter().cloned());
+                break;
+            }
+            alternatives.push(alternative);
+        }
+        alternatives
+    }
+
+    fn simulate_alternative(&self, scenario: &Scenario, task: Task, planning: Planning) -> Report {
+        let system = self.shortcuts.compile(scenario);
+        let goals = Goal::all(scenario, &system);
+        let context = self.context(scenario, &system, &goals, StudyPlan::new(task, self.sampling, &goals));
+        let failures = impact::report(&context, scenario, impact::Task::default());
+        let mut report = failures.unwrap_or_else(|| impact::empty(scenario, &system));
+        add_year(&context, scenario, planning, &mut report);
+        add_problems(context, &mut report);
+        report
+    }
+
+    /// Repeats the failures of a baseline as the other designs run them. Its own may have come from a work directory.
+    fn record_reference(&self, design: &Design, task: Task) -> Option<Reference> {
+        if self.checkpoint.is_some_and(|checkpoint| checkpoint.role == Role::Merge) {
+            return None;
+        }
+        let scenario = &design.scenario;
+        let system = self.shortcuts.compile(scenario);
+        let goals = Goal::all(scenario, &system);
+        let mut scope = task.scope.clone();
+        if !scope.failures.is_only_one() {
+            scope.failures = Failures::Listed;
+        }
+        let sections = Sections { has_percentiles: task.sections.has_percentiles, ..Sections::VERDICTS };
+        let screen = Screen::new(Times::Random);
+        let plan = StudyPlan::new(Task { scope: &scope, sections, screen: Some(&screen) }, self.sampling, &goals);
+
+        let mut reference = Reference::recording();
+        let context =
+            Context { checkpoint: None, reference: Some(&reference), ..self.context(scenario, &system, &goals, plan) };
+        impact::report(&context, scenario, impact::Task::default());
+        if context.is_stopped() {
+            return None;
+        }
+        reference.is_recording = false;
+        Some(reference)
+    }
+}
+
+/// Adds the annual estimate if the scope has one, and returns its sampling plan.
+fn add_year(context: &Context, scenario: &Scenario, planning: Planning, report: &mut Report) -> Option<Baseline> {
+    let scope = context.plan.scope;
+    if scope.year == Year::Skipped || scenario.is_list_without_rates() || ends_after_failures(scope, report) {
+        return None;
+    }
+    year::estimate(context, scenario, planning, report)
+}
+
+/// Whether a design gets no annual estimate, because it fails anyway.
+fn ends_after_failures(scope: &Scope, report: &Report) -> bool {
+    let is_missed = |verdict: &Verdict| verdict.verdict == Held::Missed && !verdict.is_annual();
+    scope.extent != Extent::Whole && report.objectives.iter().any(is_missed)
+}
+
+/// Records what has gone wrong in any trial.
+fn add_problems(context: Context, report: &mut Report) {
+    report.interrupted = context.is_interrupted();
+    findings::observed::add_crash_loops(&context.crash_loops.into_inner().unwrap_or_default(), context.system, report);
+    report.add_exceeded(context.exceeded_limit.into_inner().map(|trial| ExceededKind::Trial(trial).into()));
+    report.unsettled = context.unsettled.into_inner().unwrap_or_default().into_iter().collect();
+}
+
+/// Returns an empty report with the design's title, sources and assumptions. `seed` overrides that of the scenario.
+pub fn begin(design: &Design, seed: Option<u64>) -> Report {
+    let mut report = Report::default();
+    identify(&mut report, design, seed);
+    report
+}
+
+fn identify(report: &mut Report, design: &Design, seed: Option<u64>) {
+    let scenario = &design.scenario;
+    report.hadr = env!("CARGO_PKG_VERSION").into();
+    report.title = scenario.title.clone().unwrap_or_default();
+    report.question = scenario.question.clone();
+    report.sources = scenario.sources.clone();
+    report.variant = Some(design.name.clone()).filter(|name| !name.is_empty());
+    report.seed = seed.unwrap_or(scenario.study.seed);
+    report.assumed = design.assumed.clone();
+    findings::links::assume_peak_writes(scenario, &mut report.assumed);
+}

@@ -1,0 +1,99 @@
+//! The verdicts of the services that seem to pass in an objective that does not.
+//!
+//! The searches for pairs and for starts with long durations follow the worst service of an objective, so they can pass
+//! over the miss of another. Open questions are sought only for an objective that is met. The passing services are
+//! therefore studied again without the others.
+
+use super::challenge::with_open_questions;
+use crate::execution::context::Context;
+use crate::execution::plan::Task;
+use crate::execution::scope::{Failures, Scope};
+use crate::execution::screen::Screen;
+use crate::execution::sections::Sections;
+use crate::failures::calendar::Calendar;
+use crate::reasons::note_misses;
+use hadr_core::sorted::SortedSet;
+use hadr_results::{Held, Report, Verdict};
+use hadr_scenario::Design;
+use std::collections::BTreeMap;
+
+/// `simulate` returns the figures of a design's failures, with those of its own passing services revised.
+pub(super) fn revise(
+    report: &mut Report,
+    context: &Context,
+    design: &Design,
+    simulate: &dyn Fn(&Design, Task) -> Report,
+) {
+    let plan = context.plan;
+    let mut services = BTreeMap::new();
+    for objective in report.objectives.iter().filter(|objective| objective.verdict != Held::Met) {
+        let passing = passing_services(objective);
+        if !passing.is_empty() && passing.len() < objective.services.len() {
+            services.insert(objective.name.clone(), passing);
+        }
+    }
+    if services.is_empty() || context.is_stopped() {
+        return;
+    }
+    let searched = searched_objectives(context);
+    if !plan.is_judgment() {
+        services.retain(|name, _| searched.contains(name.as_str()));
+    }
+    if services.is_empty() {
+        return;
+    }
+
+    let failures = match &plan.scope.failures {
+        Failures::Only(name) => Failures::Only(name.clone()),
+        _ => Failures::fewest_for(&design.scenario),
+    };
+    let pairs = plan.scope.pairs.for_verdicts();
+    let objectives = Some(services.keys().cloned().collect());
+    let mut scope = Scope { objectives, services, pairs, ..Scope::of_failures(failures) };
+    if plan.is_judgment() {
+        scope = scope.with_evidence_for(design);
+    }
+    let screen = plan.screen.map(|screen| Screen::new(screen.times).with_services());
+    let narrowed = scope.narrow(design);
+    let figures = simulate(&narrowed, Task { scope: &scope, sections: Sections::VERDICTS, screen: screen.as_ref() });
+    let alone = with_open_questions(figures, &narrowed).into_report();
+    for objective in report.objectives.iter_mut().filter(|objective| scope.services.contains_key(&objective.name)) {
+        let is_searched = searched.contains(objective.name.as_str());
+        apply(objective, alone.objective(&objective.name), is_searched);
+    }
+}
+
+fn passing_services(objective: &Verdict) -> Vec<String> {
+    let passing = objective.services.iter().filter(|figure| figure.verdict == Held::Met);
+    passing.map(|figure| figure.service.clone()).collect()
+}
+
+/// Returns the names of the objectives whose worst cases come from a search that follows their worst service.
+fn searched_objectives<'g>(context: &Context<'g>) -> SortedSet<&'g str> {
+    let mut names = SortedSet::new();
+    if context.plan.scope.failures.is_only_one() {
+        return names;
+    }
+    let depends_on_start =
+        context.plan.is_sampled() && !Calendar::new(context.system, context.goals, true).is_constant();
+    for goal in context.goals {
+        if goal.has_list() && (depends_on_start || goal.covers_sequences()) {
+            names.insert(goal.name);
+        }
+    }
+    names
+}
+
+/// Gives each passing service the verdict that it has `alone`. A service that was not judged there is inconclusive.
+fn apply(objective: &mut Verdict, alone: Option<&Verdict>, is_searched: bool) {
+    let figures_alone = alone.map_or(&[][..], |alone| &alone.services);
+    for figure in objective.services.iter_mut().filter(|figure| figure.verdict == Held::Met) {
+        match figures_alone.iter().find(|alone| alone.service == figure.service) {
+            Some(alone) if is_searched || alone.verdict == Held::Missed => figure.worsen(alone.value, alone.verdict),
+            // Without a search, both values are samples of the same trials, and the first one stays.
+            Some(alone) => figure.worsen(0.0, alone.verdict),
+            None => figure.worsen(0.0, Held::Undecided),
+        }
+    }
+    note_misses(objective);
+}

@@ -1,0 +1,88 @@
+//! What the designs of one study share, so that each takes less work.
+
+use crate::annual::Baseline;
+use crate::execution::reference::Reference;
+use crate::execution::reuse::Memo;
+use crate::year::Planning;
+use hadr_results::Report;
+use hadr_scenario::Design;
+use std::sync::OnceLock;
+
+/// The results of other designs that a judge may use.
+#[derive(Clone, Copy)]
+pub enum Reuse<'a> {
+    Nothing,
+    /// The results of the variants that differ from this design only in their incidents.
+    Incidents(&'a Memo),
+    /// The work of a baseline that differs from this design only in one rate or time. The first design that is judged
+    /// becomes that baseline.
+    Inputs {
+        baseline: &'a SharedBaseline,
+        /// Whether the input is the limit of an objective, so that no trial of the baseline can be reused.
+        changes_limit: bool,
+        /// Where the design keeps the result of its failures, if it is judged without its years first.
+        kept_failures: Option<&'a OnceLock<Report>>,
+    },
+}
+
+/// The baseline of a sensitivity study. All designs are sampled with its plan, which makes their differences more precise.
+pub struct SharedBaseline {
+    /// The seconds of downtime a year from which a change matters.
+    threshold: f64,
+    work: OnceLock<BaselineWork>,
+}
+
+/// What the baseline leaves for the other designs.
+pub(super) struct BaselineWork {
+    pub annual: Option<Baseline>,
+    pub failures: Option<Reference>,
+}
+
+impl SharedBaseline {
+    /// `threshold` is the seconds of downtime a year from which a change matters.
+    pub fn new(threshold: f64) -> Self {
+        Self { threshold, work: OnceLock::new() }
+    }
+
+    /// Whether the baseline has been judged, so that the other designs can be.
+    pub fn is_ready(&self) -> bool {
+        self.work.get().is_some()
+    }
+}
+
+impl<'a> Reuse<'a> {
+    /// Returns the memo if it holds results of this design's system.
+    pub(super) fn memo_for(self, design: &Design, seed: Option<u64>) -> Option<&'a Memo> {
+        let Self::Incidents(memo) = self else { return None };
+        (design.among > 1 && memo.has_same_system(&Memo::new(&design.scenario, seed))).then_some(memo)
+    }
+
+    /// Returns the baseline's trials of the failures, if this design may reuse them.
+    pub(super) fn reference(self) -> Option<&'a Reference> {
+        let Self::Inputs { baseline, changes_limit: false, .. } = self else { return None };
+        baseline.work.get()?.failures.as_ref()
+    }
+
+    pub(super) fn kept_failures(self) -> Option<&'a OnceLock<Report>> {
+        let Self::Inputs { kept_failures, .. } = self else { return None };
+        kept_failures
+    }
+
+    /// Returns how the annual estimate of this design gets its sampling plan.
+    pub(super) fn planning(self) -> Planning<'a> {
+        let Self::Inputs { baseline, .. } = self else { return Planning::default() };
+        match baseline.work.get() {
+            Some(work) => Planning::like(work.annual.as_ref()),
+            None => Planning { baseline: None, screening_threshold: Some(baseline.threshold) },
+        }
+    }
+
+    /// Keeps the result of `work` for the other designs, if this one is the baseline.
+    pub(super) fn keep_if_baseline(self, work: impl FnOnce() -> BaselineWork) {
+        if let Self::Inputs { baseline, .. } = self
+            && !baseline.is_ready()
+        {
+            assert!(baseline.work.set(work()).is_ok(), "no other design is judged beside the baseline");
+        }
+    }
+}
