@@ -115,10 +115,11 @@ impl<'a> Singles<'a> {
         let components = instances.chain(other_components(system)).chain(corruptions(system));
         let mentioned = components.filter(|&component| typed.contains(&folded(&system.name_of(component))));
         for component in mentioned {
-            for Single { case, .. } in self.of(component, 1, judges_disasters) {
+            for Single { mut case, is_listed, .. } in self.of(component, 1, judges_disasters) {
                 if !is_named(&case.disruption, &typed) {
                     continue;
                 }
+                case.disruption.is_unlisted = !is_listed;
                 return Some(match at {
                     Some(at) => case.shifted(peaks::after_start(at)),
                     None => case,
