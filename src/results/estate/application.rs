@@ -131,10 +131,10 @@ pub(super) fn collect(report: &Report, declared: &Declared, objectives: &[&Verdi
 /// Whether the conditions of an objective are those of one of its services. A study finds those of a miss for its worst
 /// service alone, and none for an inconclusive verdict.
 pub(super) fn shares_conditions(objective: &Verdict, figure: &ServiceFigure) -> bool {
-    match objective.verdict {
-        Held::Missed => figure.value >= objective.value,
-        held => held == Held::Met || unproven_services(objective).next().is_some(),
+    if objective.has_miss() {
+        return figure.value >= objective.value;
     }
+    objective.verdict == Held::Met || unproven_services(objective).next().is_some()
 }
 
 /// Those whose passes a run has withheld.

@@ -116,7 +116,8 @@ impl Headline {
             text += "; recovery times are not judged, since no row has an RTO";
         }
         let mut verdicts = Vec::from_iter(objectives.iter().map(|objective| objective.verdict));
-        verdicts.extend(applications.iter().filter_map(|one| one.verdict));
+        // The objective of an application that is at risk is inconclusive, unless another application misses it too.
+        verdicts.extend(applications.iter().filter(|one| !one.is_at_risk()).filter_map(|one| one.verdict));
         verdicts.extend(has_open_question(report).then_some(Held::Undecided));
         Self {
             verdict: Held::worst(verdicts),

@@ -1,7 +1,7 @@
 //! The verdicts on a list of applications that rest on a guess or a questioned cell.
 
 use super::application::TargetResult;
-use super::state::applications_of;
+use super::state::{applications_of, gaps};
 use crate::objective::decision::Doubt;
 use crate::objective::note::Note;
 use crate::report::ruling::{Objection, Part};
@@ -14,7 +14,26 @@ pub fn object_to_guesses(report: &mut Report) -> Vec<Objection> {
     if !is_estate(report) {
         return Vec::new();
     }
-    unproven_passes(report)
+    let mut objections = guessed_misses(report);
+    objections.extend(unproven_passes(report));
+    objections
+}
+
+/// Objects to each missed objective whose applications are only at risk. They keep their own verdicts, which their states
+/// qualify.
+fn guessed_misses(report: &Report) -> Vec<Objection> {
+    let mut objections = Vec::new();
+    for (number, objective) in report.objectives.iter().enumerate() {
+        if objective.verdict != Held::Missed || objective.services.is_empty() {
+            continue;
+        }
+        let applications = applications_of(report, &[objective]);
+        let missing = gaps(&applications);
+        if !missing.is_empty() && missing.iter().all(|application| application.is_at_risk()) {
+            objections.push(Objection { objective: number, part: Part::Whole, doubt: Doubt::GuessedMiss });
+        }
+    }
+    objections
 }
 
 /// Objects to the pass of each unproven application, and to that of its objective, which names them in a note.

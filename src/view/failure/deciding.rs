@@ -108,8 +108,7 @@ pub(crate) fn moment_among(report: &Report, when: &str, overloads: &[(f64, &Row)
 
 /// Misses on stated values come first, and then the largest.
 fn missed(report: &Report) -> impl Iterator<Item = &Verdict> {
-    let mut all: Vec<&Verdict> =
-        report.objectives.iter().filter(|objective| objective.verdict == Held::Missed).collect();
+    let mut all: Vec<&Verdict> = report.objectives.iter().filter(|objective| objective.has_miss()).collect();
     all.shared_sort_by(|a, b| report.is_conditional(a).cmp(&report.is_conditional(b)).then(a.by_margin(b)));
     all.into_iter()
 }

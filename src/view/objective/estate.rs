@@ -12,7 +12,7 @@ use hadr_results::estate::{
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::FULL;
 use hadr_results::objective::note::Note;
-use hadr_results::{Condition, Held, Kind, Metric, Report, Verdict};
+use hadr_results::{Condition, Kind, Metric, Report, Verdict};
 use std::collections::BTreeSet;
 
 pub(crate) struct Estate {
@@ -82,7 +82,7 @@ fn remarks(
     }
     let mut all: Vec<Remark> = Vec::new();
     let mut statements = Vec::new();
-    let misses = objectives.iter().filter(|objective| objective.verdict == Held::Missed);
+    let misses = objectives.iter().filter(|objective| objective.has_miss());
     let worst_cases: BTreeSet<&str> =
         misses.flat_map(|miss| &miss.failures).map(|case| FailureName(&case.when).usual()).collect_tree();
     for objective in objectives {
@@ -95,7 +95,7 @@ fn remarks(
         statements.extend(statements_of(report, objective));
         let mut clauses = clauses(report, objective, applications, selection);
         let is_in_table = applications.iter().any(|one| one.site.is_some());
-        if objective.verdict == Held::Missed && worst_cases.len() > 1 && !is_in_table {
+        if objective.has_miss() && worst_cases.len() > 1 && !is_in_table {
             clauses.extend(terms::worst_case(report, objective).map(|name| format!("the worst case is {name}")));
         }
         for clause in clauses {
@@ -135,7 +135,7 @@ fn is_statement(note: &Note) -> bool {
 /// which guests have no host.
 fn statements_of(report: &Report, objective: &Verdict) -> Vec<String> {
     let mut sentences = Vec::new();
-    if objective.verdict == Held::Missed && objective.value.is_infinite() && objective.reason.is_some() {
+    if objective.has_miss() && objective.value.is_infinite() && objective.reason.is_some() {
         sentences.push(reason_lines::for_slide(report, objective));
     }
     for note in objective.notes.iter().filter(|note| is_statement(note)) {

@@ -83,7 +83,7 @@ fn fixes(explanation: &Explanation, style: TextStyle) -> Vec<String> {
             }
         }
     }
-    let is_pending = |objective: &ExplainedObjective| objective.verdict.verdict == Held::Missed && !objective.searched;
+    let is_pending = |objective: &ExplainedObjective| objective.verdict.has_miss() && !objective.searched;
     if objectives.iter().any(is_pending) && !explanation.report.interrupted {
         return parts;
     }
@@ -255,9 +255,9 @@ pub(crate) fn outcome(report: &Report, missed: &Verdict, fix: &Fix) -> String {
         let total = fix.objectives.len();
         parts.push(format!("{} of {total} objectives met (was {})", met(&fix.objectives), met(&report.objectives)));
     }
-    let failing: Vec<_> = fix.objectives.iter().filter(|verdict| verdict.verdict == Held::Missed).collect();
+    let failing: Vec<_> = fix.objectives.iter().filter(|verdict| verdict.has_miss()).collect();
     if !failing.is_empty() {
-        let was_missed = |name: &str| report.objective(name).is_some_and(|before| before.verdict == Held::Missed);
+        let was_missed = |name: &str| report.objective(name).is_some_and(Verdict::has_miss);
         let lead = if failing.iter().all(|verdict| was_missed(&verdict.name)) { "still missed" } else { "then missed" };
         parts.push(format!("{lead}: {}", terms::names(report, failing.iter().map(|verdict| &verdict.name), 3)));
     }

@@ -227,10 +227,10 @@ pub(crate) fn reason(report: &Report, objective: &Verdict) -> Vec<String> {
         sentences.push(sentence(endless(report, objective)));
     }
     // A saturated link is a note already.
-    if objective.verdict == Held::Missed && !has_saturated_link {
+    if objective.has_miss() && !has_saturated_link {
         sentences.extend(reason_lines::lines(report, objective));
     }
-    let has_reason = objective.verdict == Held::Missed && objective.reason.is_some();
+    let has_reason = objective.has_miss() && objective.reason.is_some();
     if objective.metric == Metric::Utilization && !has_reason {
         let pool = objective.figure.as_ref().and_then(|id| id.of.as_ref());
         sentences.extend(pool.map(|pool| format!("The busiest pool is {}.", report.titled(pool))));

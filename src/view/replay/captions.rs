@@ -219,8 +219,7 @@ fn in_order_of_rows<'s, 'a>(
     let mut ordered: Vec<&FailureSummary> = all.iter().collect();
     ordered.shared_sort_by_key(|summary| {
         let name = &summary.failure.name;
-        let is_miss =
-            report.objectives.iter().any(|one| one.verdict == Held::Missed && one.when.as_ref() == Some(name));
+        let is_miss = report.objectives.iter().any(|one| one.has_miss() && one.when.as_ref() == Some(name));
         (FailureName(name).is_variation() && !is_miss, positions.get(&**name).copied().unwrap_or(usize::MAX))
     });
     ordered

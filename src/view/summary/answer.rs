@@ -86,7 +86,7 @@ impl TextStyle {
     /// Where to find more.
     fn hints(self, report: &Report, deciding: Option<&str>) -> String {
         let mut designs = report.comparison.iter().flat_map(|comparison| &comparison.designs);
-        let has_miss = report.objectives.iter().any(|objective| objective.verdict == Held::Missed);
+        let has_miss = report.objectives.iter().any(|objective| objective.has_miss());
         let explain = if has_miss {
             ", hadr explain FILE"
         } else if designs.any(|design| design.missed > 0) {

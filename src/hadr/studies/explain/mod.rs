@@ -17,7 +17,7 @@ use hadr_core::spelling::{folded, untitled};
 use hadr_results::Error;
 use hadr_results::estate::{is_estate, named_services};
 use hadr_results::studies::explanation::{ExplainedObjective, Explanation};
-use hadr_results::{Held, Report, Verdict};
+use hadr_results::{Report, Verdict};
 use hadr_scenario::model::Objective;
 use hadr_scenario::objective_entry;
 use hadr_sim::system::System;
@@ -78,9 +78,8 @@ impl Inquiry {
             verdict.map(|verdict| named_services(&report, verdict)).unwrap_or_default()
         };
         let named = self.by_name(&known, &services, report.service_titles()).select(&known, &services)?;
-        let is_missed = |verdict: &Verdict| verdict.verdict == Held::Missed;
-        let only_missed = self.objective.is_none() && report.objectives.iter().any(is_missed);
-        Ok(reasons(report, &|verdict| named.contains(&verdict.name) && (!only_missed || is_missed(verdict))))
+        let only_missed = self.objective.is_none() && report.objectives.iter().any(Verdict::has_miss);
+        Ok(reasons(report, &|verdict| named.contains(&verdict.name) && (!only_missed || verdict.has_miss())))
     }
 
     /// With the name of a service for its title, unless the title selects something as it is.
@@ -176,7 +175,7 @@ pub(crate) fn run(model: &Model, inquiry: &Inquiry, examiner: &Examiner) -> Resu
         // No change of the design reverses a real test, whose note asks for a new one.
         let tests = scenario.measurements(&scenario.objectives[&verdict.name]);
         let has_failed_test = tests.iter().any(|test| test.seconds > verdict.limit);
-        let is_missed = verdict.verdict == Held::Missed && !has_failed_test;
+        let is_missed = verdict.has_miss() && !has_failed_test;
         if is_missed && !inquiry.skips_single_objectives && !examiner.is_stopped() {
             (examiner.on_event)(Event::Explanation(&explanation));
             let name = explanation.objectives[position].verdict.name.clone();
@@ -203,7 +202,7 @@ fn candidates_for_estate(model: &Model, inquiry: &Inquiry, examiner: &Examiner) 
 
 fn missed_objectives(explanation: &Explanation) -> Vec<Verdict> {
     let verdicts = explanation.objectives.iter().map(|objective| &objective.verdict);
-    verdicts.filter(|verdict| verdict.verdict == Held::Missed).cloned().collect()
+    verdicts.filter(|verdict| verdict.has_miss()).cloned().collect()
 }
 
 /// Names the file of the model, and the values that override it.
