@@ -1,5 +1,6 @@
 //! Which trials a study runs, and the estimates, verdicts and choices that it derives from them.
 
+mod agreement;
 mod annual;
 mod avoidable_maintenance;
 mod calendar;

@@ -3,6 +3,7 @@
 mod messages;
 
 use crate::support::{read_text, rust_files};
+use std::path::PathBuf;
 
 /// Cargo does not discover test files (`autotests = false`), so one without a `mod` line would silently never run.
 #[test]
@@ -37,6 +38,17 @@ fn invariants_are_checked_with_debug_check() {
     for file in rust_files("src").iter().filter(|file| !file.ends_with("core/invariants.rs")) {
         assert!(!read_text(file).contains("debug_assert"), "use `hadr_core::debug_check!` in {}", file.display());
     }
+}
+
+/// The simulator and its studies record figures and raise doubts, and only `decide` turns those into a verdict.
+#[test]
+fn only_the_ruling_sets_a_verdict() {
+    let mut setters = Vec::new();
+    for folder in ["record", "results/objective", "results/report", "results/comparison", "study", "hadr"] {
+        let sources = rust_files(&format!("src/{folder}"));
+        setters.extend(sources.into_iter().filter(|file| read_text(file).contains(".verdict = ")));
+    }
+    assert_eq!(setters, ["src/results/objective/decision.rs", "src/results/report/ruling.rs"].map(PathBuf::from));
 }
 
 /// A browser without `light-dark()` drops every such color, which leaves white text on white.

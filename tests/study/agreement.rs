@@ -1,0 +1,271 @@
+//! Every route gives one design one verdict.
+//!
+//! A route that only screens may be less certain than a run. No route may pass where a run does not, or fail where it
+//! passes.
+
+use crate::support::{
+    RunOptions, argument, assert_omits, assert_says, baseline, check_files, files, hadr, hadr_in, read_text, run_by,
+    sample_size, temp_dir,
+};
+use hadr::results::{Evaluation, Held, Scorecard, Verdict};
+use hadr::{Inquiry, Model, Parameter, Report, Study};
+use hadr_results::objective::decision::{Doubt, Measured, decide};
+use hadr_study::{Content, Replay, Scope, Screen, Sections, Times};
+use std::collections::BTreeMap;
+
+const CASES: &str = "tests/fixtures/verdicts";
+const PROMOTION: &str = "services.db.failover.promotion";
+/// One more than the designs that get a replay.
+const MANY: usize = 13;
+
+type Verdicts = BTreeMap<String, Held>;
+
+fn verdicts(objectives: &[Verdict]) -> Verdicts {
+    objectives.iter().map(|objective| (objective.name.clone(), objective.verdict)).collect()
+}
+
+fn case(name: &str) -> Model {
+    Model::load(format!("{CASES}/{name}")).unwrap()
+}
+
+fn study(model: &Model) -> Study<'_> {
+    Study::new(model).threads(1)
+}
+
+fn scorecards(report: &Report) -> Vec<Scorecard> {
+    report.comparison.as_ref().expect("designs are compared").scorecards()
+}
+
+fn overall_verdicts(report: &Report) -> Vec<Option<Held>> {
+    scorecards(report).iter().map(Scorecard::verdict).collect()
+}
+
+/// Asserts that each verdict of a screening is that of the run, or else inconclusive.
+#[track_caller]
+fn assert_no_contradiction(screened: &[Verdict], of_run: &Verdicts, route: &str) {
+    for Verdict { name, verdict, .. } in screened {
+        assert!(
+            [of_run[name], Held::Undecided].contains(verdict),
+            "{route}: {name} is {verdict}, not {}",
+            of_run[name]
+        );
+    }
+}
+
+/// Judges a design alone, and then by every study that has verdicts.
+fn assert_routes_agree(model: &Model) {
+    let of_run = verdicts(&study(model).run().unwrap().objectives);
+    let assert_same = |objectives: &[Verdict], route: &str| assert_eq!(verdicts(objectives), of_run, "{route}");
+
+    for scorecard in scorecards(&study(model).compare(std::slice::from_ref(model)).unwrap()) {
+        assert_same(&scorecard.objectives, "compare");
+    }
+
+    // A price changes no verdict, so it makes any number of equal designs.
+    let service = model.design().scenario.services.keys().next().unwrap();
+    let path = format!("services.{}.cost_each", hadr_scenario::without_place(service));
+    let prices = |count: usize| (1..=count).map(|price| format!("${price}/month"));
+    for scorecard in scorecards(&study(model).sweep(&path, prices(MANY)).unwrap()) {
+        assert_same(&scorecard.objectives, "sweep");
+    }
+
+    let search = study(model).until_decided().optimize(&[Parameter::new(&path, prices(2))]).unwrap();
+    let search = search.optimization.unwrap();
+    assert_same(&search.baseline.unwrap().objectives, "the baseline of optimize");
+    for candidate in search.candidates.iter().filter(|candidate| candidate.evaluation != Evaluation::Skipped) {
+        assert_no_contradiction(&candidate.scorecard.objectives, &of_run, "optimize");
+    }
+
+    let explanation = study(model).explain(&Inquiry::default().without_fixes()).unwrap();
+    assert_same(&explanation.report.objectives, "explain");
+
+    let until_decided = verdicts(&study(model).until_decided().run().unwrap().objectives);
+    assert_eq!(Held::worst(until_decided.into_values()), Held::worst(of_run.values().copied()), "until decided");
+
+    let without_objectives = model.set("objectives", "null").unwrap();
+    let change = study(&without_objectives).against(model).unwrap();
+    let imposed = scorecards(&change).pop().unwrap().standing.baseline_objectives;
+    assert_same(&imposed, "the objectives of a baseline");
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn every_route_agrees_on_each_open_question_sampled() {
+    let paths = files("tests/fixtures/defaults", ".yaml");
+    let sample = Vec::from_iter(paths.into_iter().step_by(sample_size(6, 1)));
+    check_files(&sample, &|path| assert_routes_agree(&Model::load(path).unwrap().set("study.year.trials", 2).unwrap()));
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn every_route_agrees_on_a_pass_a_miss_and_an_open_question() {
+    let missed = case("two-sites.yaml");
+    let open = missed.set(PROMOTION, "1 min").unwrap();
+    let met = open.set("services.db.failover.voters", "managed").unwrap();
+    for (model, verdict) in [(missed, Held::Missed), (open, Held::Undecided), (met, Held::Met)] {
+        assert_eq!(study(&model).run().unwrap().objectives[0].verdict, verdict);
+        assert_routes_agree(&model);
+    }
+}
+
+/// The baseline takes 32 s + 15 min. Each shorter promotion meets 10 min only if the consensus store survives.
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn the_number_of_designs_changes_no_verdict() {
+    let mut expected = vec![Some(Held::Undecided); MANY];
+    expected[0] = Some(Held::Missed);
+    assert_eq!(overall_verdicts(&study(&case("twelve-variants.yaml")).run().unwrap()), expected);
+
+    let promotions = || std::iter::once("15 min".into()).chain((1..MANY).map(|step| format!("{} s", 5 * step)));
+    let model = case("two-sites.yaml");
+    assert_eq!(overall_verdicts(&study(&model).sweep(PROMOTION, promotions()).unwrap()), expected);
+
+    expected[1..].fill(Some(Held::Met));
+    let settled = model.set("services.db.failover.voters", "managed").unwrap();
+    assert_eq!(overall_verdicts(&study(&settled).sweep(PROMOTION, promotions()).unwrap()), expected);
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn each_design_of_a_sensitivity_study_has_the_verdict_of_its_run() {
+    let model = case("two-sites.yaml");
+    let report = study(&model).without_annual_estimate().sensitivity().unwrap();
+    let mut inconclusive = Vec::new();
+    for design in &report.comparison.unwrap().designs[1..] {
+        let (path, value) = &design.settings[0];
+        let alone = study(&model.set(path, value).unwrap()).without_annual_estimate().run().unwrap();
+        let scorecard = design.scorecard.as_ref().unwrap();
+        assert_eq!(verdicts(&scorecard.objectives), verdicts(&alone.objectives), "{}", design.title);
+        if scorecard.verdict() == Some(Held::Undecided) {
+            inconclusive.push(path.clone());
+        }
+    }
+    assert!(inconclusive.iter().any(|path| path.starts_with(PROMOTION)), "{inconclusive:?}");
+}
+
+#[test]
+fn a_deleted_objective_keeps_its_open_question() {
+    let report = study(&case("deleted-objective.yaml")).run().unwrap();
+    let fast = &scorecards(&report)[1];
+    assert_eq!(verdicts(&fast.standing.baseline_objectives)["back"], Held::Undecided);
+    assert!(!fast.passes());
+}
+
+#[test]
+fn a_timeline_ends_with_the_exit_code_of_the_run() {
+    hadr(&format!("run {CASES}/two-sites.yaml -P {PROMOTION}=1min --timeline 'disaster west'")).exits(5);
+    hadr(&format!("run {CASES}/two-sites.yaml --timeline 'disaster west'")).exits(4);
+    hadr(&format!("run {CASES}/only-site.yaml --timeline 'site frankfurt'")).exits(0);
+}
+
+#[test]
+fn naming_a_failure_does_not_widen_an_objective() {
+    let only_site = case("only-site.yaml");
+    // Its only mode destroys the server, so a run has no outage of it.
+    let destroyed = crate::support::model(
+        "{hadr: 1, places: {dc: {failures: none}}, users: {staff: {count: 10, enter: app}},
+          services: {app: {failures: {fire: {mtbf: 10 years, mttr: 8 h, destroys: true}}}},
+          objectives: {back: {rto: 1 h, after: instance}}}",
+    );
+    for (model, name) in [(only_site, "site frankfurt"), (destroyed, "instance app/1")] {
+        let of_failures = || study(&model).without_annual_estimate();
+        let named = of_failures().replay(name).run().unwrap();
+        assert!(named.losses.iter().any(|failure| failure.name == name), "{name}");
+        assert_eq!(verdicts(&named.objectives), verdicts(&of_failures().run().unwrap().objectives), "{name}");
+        for objective in of_failures().only(name).run().unwrap().objectives {
+            assert!(objective.failures.is_empty(), "{} covers {name}", objective.name);
+        }
+    }
+}
+
+#[cfg(feature = "charts")]
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn the_chart_of_an_uncovered_failure_has_no_verdict() {
+    let directory = temp_dir();
+    let file = argument(&format!("{CASES}/only-site.yaml"));
+    for chart in ["timeline", "failure", "load"] {
+        hadr_in(directory.path(), &format!("chart {file} {chart} --when 'site frankfurt' -o {chart}.svg")).exits(0);
+        let svg = read_text(directory.path().join(format!("{chart}.svg")));
+        assert_says(&svg, &["No objective covers this"]);
+        assert_omits(&svg, &["Misses the objective"]);
+    }
+}
+
+/// Both applications take 5.5 h, of which the 90 min until the work begins and the 4 h of the restore are guessed.
+#[test]
+fn a_list_whose_misses_rest_on_guesses_is_inconclusive() {
+    let outcome = hadr(&format!("run {CASES}/guesses.csv")).exits(5);
+    assert_says(&outcome.stdout, &["INCONCLUSIVE: ", "2 of 2 applications are at risk"]);
+
+    let result = hadr(&format!("run {CASES}/guesses.csv --format json")).exits(5).stdout;
+    let result: serde_json::Value = serde_json::from_str(&result).unwrap();
+    assert_eq!(result["headline"]["verdict"], "undecided");
+    assert!(result["objectives"].as_array().unwrap().iter().all(|objective| objective["verdict"] == "undecided"));
+}
+
+/// A stated restore of 3 h misses 2 h whatever the guesses are.
+#[test]
+fn a_list_with_one_certain_miss_fails() {
+    let directory = temp_dir();
+    std::fs::write(directory.path().join("list.csv"), "Application,RTO,Restore time\nPayroll,2 h,3 h\nWiki,4 h,\n")
+        .unwrap();
+    let outcome = hadr_in(directory.path(), "run list.csv").exits(4);
+    assert_says(&outcome.stdout, &["FAIL: ", "1 of 2 applications is late and 1 is at risk"]);
+}
+
+#[test]
+fn a_screening_has_no_pass() {
+    let design = &baseline(&read_text(format!("{CASES}/only-site.yaml")));
+    let judge = RunOptions { threads: 1, ..RunOptions::default() }.judge();
+    assert!(run_by(judge, design).objectives.iter().all(|objective| objective.verdict == Held::Met));
+    for times in [Times::Mean, Times::Random] {
+        let screening = judge.screen(design, &Scope::default(), Sections::VERDICTS, &Screen::new(times));
+        assert_eq!(screening.measured("open again"), Measured::WithinLimit);
+        for objective in screening.into_report().objectives {
+            assert_eq!(objective.verdict, Held::Undecided);
+            assert!(objective.failures.iter().all(|failure| failure.verdict == Held::Undecided));
+        }
+    }
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn no_sections_change_a_verdict_sampled() {
+    let paths = files("tests/fixtures/defaults", ".yaml");
+    let sample = Vec::from_iter(paths.into_iter().step_by(sample_size(4, 1)));
+    let judge = RunOptions { threads: 1, ..RunOptions::default() }.judge();
+    check_files(&sample, &|path| {
+        let model = Model::load(path).unwrap().set("study.year.trials", 2).unwrap();
+        let judged = |sections| verdicts(&judge.judge(model.design(), &Scope::default(), sections).report().objectives);
+        let whole = judged(Sections { replay: Replay::Any, ..Sections::WHOLE });
+        for content in [Content::Verdicts, Content::Comparison, Content::Variant] {
+            assert_eq!(judged(Sections { content, ..Sections::VERDICTS }), whole);
+        }
+    });
+}
+
+#[test]
+fn no_doubt_makes_a_pass() {
+    use Doubt::*;
+    let doubts = [
+        OpenQuestion,
+        Unchallenged,
+        Unmodeled,
+        GuessedPass,
+        GuessedMiss,
+        IncompleteSearch,
+        UncertainInputs,
+        MissedInTest,
+    ];
+    for doubt in doubts {
+        for measured in [Measured::AboveLimit, Measured::TooClose, Measured::Untested] {
+            assert_ne!(decide(measured, &[doubt]), Held::Met, "{measured:?}, {doubt:?}");
+        }
+        let leaves_pass = doubt == GuessedMiss;
+        assert_eq!(decide(Measured::WithinLimit, &[doubt]) == Held::Met, leaves_pass, "{doubt:?}");
+        assert_eq!(decide(Measured::WithinLimit, &[doubt, MissedInTest]), Held::Missed, "{doubt:?}");
+    }
+    assert_eq!(decide(Measured::AboveLimit, &[OpenQuestion, Unchallenged, IncompleteSearch]), Held::Missed);
+    assert_eq!(decide(Measured::AboveLimit, &[GuessedMiss]), Held::Undecided);
+}
