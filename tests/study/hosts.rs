@@ -131,11 +131,10 @@ fn a_standby_needs_room_only_once_it_is_started() {
 }
 
 #[test]
-fn hosts_without_a_scheduler_pass_only_with_a_note_on_their_guests() {
+fn hosts_without_a_scheduler_pass_while_their_guests_stay_down() {
     let report = run_with(&fixture("host-headroom").must_replace(", reschedule: vmware-ha", ""), &[]);
     assert_verdict(&report, Held::Met, 360.0 / 512.0);
-    let notes = serde_json::to_string(&report.objectives[0].notes).unwrap();
-    assert_says(&notes, &["guests_without_host"]);
+    assert_says(&summary(&report), &["Single points of failure: node", "No other server can take over."]);
 }
 
 #[test]

@@ -232,12 +232,11 @@ fn a_count_of_zero_bars_no_site_for_a_guest() {
 }
 
 #[test]
-fn guests_that_may_have_to_start_in_order_are_named() {
+fn guests_that_may_have_to_start_in_order_are_an_open_question() {
     let settings = ["services.erp={start: 5 min, needs: db}", "services.db={like: erp, start: 10 min, needs: {}}"];
     let text = fixture("zero-in-recovery-site");
     let report = run_with(&text, &settings);
     assert_near!(report.objectives[0].value, 55.0 * MINUTE, Absolute(10.0));
-    assert_says(&summary(&report), &["Assumed: the start of erp overlaps", "add their time to its `start`"]);
 
     // In order, they take 10 + 5 min instead of 10.
     let with_limit = |limit: &'static str| [&settings[..], &[limit]].concat();

@@ -6,7 +6,6 @@ use crate::support::{MustReplace, SHIPPED_MODELS, assert_near, assert_omits, ass
 use crate::support::{designs, files, hadr, read, read_text, run_mean_times, run_with};
 use hadr::results::Held;
 use hadr::{Report, view};
-use hadr_results::report::weakness::WeaknessKind;
 
 const MINUTE: f64 = 60.0;
 const SLOWER_CHECK: &str = "DNS does not use this check";
@@ -15,11 +14,9 @@ fn fixture(name: &str) -> String {
     read_text(format!("tests/fixtures/first-models/{name}.yaml"))
 }
 
-/// The path and the line of each finding on a wait that is idle or was not tried.
-fn findings(report: &Report) -> Vec<(&str, usize)> {
-    let is_on_wait = |kind: &_| matches!(kind, WeaknessKind::IdleWait { .. } | WeaknessKind::UntriedWaits { .. });
-    let all = report.doubtful_findings().filter(|finding| finding.kind().is_some_and(is_on_wait));
-    all.map(|finding| (&*finding.path, finding.line.unwrap())).collect()
+#[track_caller]
+fn assert_none_ignored(report: &Report) {
+    assert!(!field(report, "kind").contains(&"ignored".into()), "{:?}", conditions(report));
 }
 
 #[track_caller]
@@ -37,7 +34,6 @@ fn assert_ignored(report: &Report, key: &str, line: u64, delay: f64) {
 fn a_grace_period_that_a_person_cuts_short_is_found() {
     let text = fixture("grace-period");
     let report = run_with(&text, &[]);
-    assert_eq!(findings(&report), [("services.sql.failover.detect", 11)]);
     assert_ignored(&report, "services.sql.failover.detect", 11, 60.0 * MINUTE);
     let summary = view::answer(&report, false);
     assert_says(&summary, &["line 11", "`failover.automatic: anywhere`"]);
@@ -46,7 +42,7 @@ fn a_grace_period_that_a_person_cuts_short_is_found() {
 
     let mended = run_with(&text, &["services.sql.failover.automatic=anywhere"]);
     assert_near!(mended.objectives[0].value, 60.0 * MINUTE + 30.0, Absolute(1.0));
-    assert_eq!(findings(&mended), []);
+    assert_none_ignored(&mended);
 }
 
 const REPOINT: &str = "repoint: {from: app@main, to: app@dr}";
@@ -66,27 +62,26 @@ fn a_repoint_of_users_leads_to_a_redirect() {
     // 30 + 20 + 15 min, 5 s of promotion, and the TTL of 5 min, since the last cohort has over 1% of the users.
     let mended = run_with(&text.must_replace(REPOINT, "redirect: clinicians"), &[]);
     assert_near!(mended.objectives[0].value, 65.0 * MINUTE + 5.0 + 300.0, Absolute(1.0));
-    assert_eq!((mended.objectives[0].verdict, findings(&mended)), (Held::Missed, vec![]));
+    assert_eq!(mended.objectives[0].verdict, Held::Missed);
 }
 
 #[test]
 fn a_step_after_the_users_are_back_is_found() {
     let text = late_validation();
     let report = run_with(&text, &[]);
-    assert_eq!(findings(&report), [("runbooks.dr plan.steps.2.duration", 19)]);
     assert_ignored(&report, "runbooks.dr plan.steps.2.duration", 19, 15.0 * MINUTE);
 
     let merged = ["runbooks.dr plan.steps.1.duration=35 min", "runbooks.dr plan.steps.2.duration=0 s"];
     let mended = run_with(&text, &merged);
     assert_near!(mended.objectives[0].value, report.objectives[0].value + 15.0 * MINUTE, Absolute(1.0));
-    assert_eq!((mended.objectives[0].verdict, findings(&mended)), (Held::Missed, vec![]));
+    assert_eq!(mended.objectives[0].verdict, Held::Missed);
 }
 
 #[test]
-fn a_pass_that_the_wait_cannot_reverse_has_only_the_warning() {
+fn a_pass_that_the_wait_cannot_reverse_stands() {
     let report = run_with(&late_validation().must_replace("rto: 1 h", "rto: 2 h"), &[]);
-    assert!(!field(&report, "kind").contains(&"ignored".into()));
-    assert_says(&view::answer(&report, false), &["delays no recovery", "line 19"]);
+    assert_eq!(report.objectives[0].verdict, Held::Met);
+    assert_none_ignored(&report);
 }
 
 #[test]
@@ -97,9 +92,8 @@ fn a_wait_is_no_condition_of_failures_that_it_does_not_concern() {
         "objectives.region loss={rto: {at_most: 30 min, after: instance web}}",
     ];
     let report = run_with(&fixture("grace-period"), &settings);
-    assert_eq!(findings(&report), [("services.sql.failover.detect", 11)]);
     assert_eq!(report.objectives[0].verdict, Held::Met);
-    assert!(!field(&report, "kind").contains(&"ignored".into()));
+    assert_none_ignored(&report);
 }
 
 #[test]
@@ -113,7 +107,6 @@ runbooks: {plan: {when: {lost: db}, by: dba, steps: {fail_over: db, duration: 7 
 objectives: {back: {rto: {at_most: 10 min, after: leader}}}
 ";
     let report = run_with(text, &[]);
-    assert_eq!(findings(&report), [("people.dba.decide", 5), ("runbooks.plan.steps.1.duration", 6)]);
     assert_ignored(&report, "people.dba.decide", 5, 15.0 * MINUTE);
 }
 
@@ -133,63 +126,25 @@ people: {dba: {decide: 1 h}}
 users: {staff: {count: 9, enter: fast, needs: slow}}
 objectives: {back: {rto: 10 min}}
 ";
-    assert_eq!(findings(&run_with(text, &[])), []);
+    assert_none_ignored(&run_with(text, &[]));
 }
 
 #[test]
-fn a_wait_is_not_reported_without_a_recovery() {
-    let text = "
-hadr: 1
-services: {web: {instances: 3, retries: 3, health_check: {interval: 5 s}}}
-users: {staff: {count: 9, enter: web}}
-";
-    assert_eq!(findings(&run_with(text, &[])), []);
-}
-
-#[test]
-fn a_variant_has_the_condition_of_an_inherited_wait_and_the_warning_of_its_own() {
+fn a_variant_has_the_condition_of_an_inherited_wait_and_of_its_own() {
     let variants = "what_if:
   inherits: {users: {customers: {count: 9}}}
   states: {services: {sql: {failover: {detect: {noticed_after: 2 h}}}}}
 ";
     let reports = designs(&(fixture("grace-period") + variants)).into_iter().map(run_mean_times);
     let [_, inherits, states] = &Vec::from_iter(reports)[..] else { panic!("two variants") };
-    assert_eq!(findings(inherits), []);
     assert_ignored(inherits, "services.sql.failover.detect", 11, 60.0 * MINUTE);
-    assert_eq!(findings(states), [("services.sql.failover.detect", 17)]);
+    assert_ignored(states, "services.sql.failover.detect", 17, 120.0 * MINUTE);
 }
 
 #[test]
 fn a_guess_is_not_tried() {
     let report = run_with(&fixture("grace-period"), &["services.sql.guessed=[failover.detect]"]);
-    assert_eq!(findings(&report), []);
-}
-
-#[test]
-fn the_bound_on_trials_is_reported() {
-    const GROUPS: usize = 12;
-    let mut text = String::from("hadr: 1\nplaces: [a, b]\nservices:\n");
-    for number in 0..GROUPS {
-        let failover = "{like: azure-sql-failover-group, detect: {noticed_after: 1 h}}";
-        text += &format!("  db{number}: {{in: [a, b], failover: {failover}}}\n");
-    }
-    text += "users:\n";
-    for number in 0..GROUPS {
-        text += &format!("  staff{number}: {{count: 9, enter: db{number}}}\n");
-    }
-    let report = run_with(&text, &[]);
-    let (mut idle, mut untried) = (0, 0);
-    for finding in report.doubtful_findings() {
-        match *finding.kind().unwrap() {
-            WeaknessKind::IdleWait { .. } => idle += 1,
-            WeaknessKind::UntriedWaits { count } => untried += count,
-            _ => {}
-        }
-    }
-    // Each idle wait takes a trial of every failure.
-    assert_eq!((idle, untried), (200 / report.losses.len(), GROUPS - idle));
-    assert!(untried > 0);
-    assert_says(&view::answer(&report, false), &["not tested for an effect"]);
+    assert_none_ignored(&report);
 }
 
 #[test]
@@ -201,7 +156,6 @@ fn a_check_that_is_slower_than_the_default_of_dns_gets_the_key_that_counts() {
         let report = run_with(&text, settings);
         // Five probes of 60 s, instead of three of 30 s.
         assert_ignored(&report, "services.web.health_check", 9, 300.0 - 90.0);
-        assert_eq!(findings(&report), []);
     }
 
     let check = "health_check: {interval: 60 s, unhealthy_threshold: 5}";
@@ -226,7 +180,6 @@ fn no_template_or_shipped_scenario_gets_a_false_alarm() {
             let name = format!("{} {}", path.display(), design.name);
             alarms.extend(design.ignored.iter().map(|ignored| format!("{name}: {}", ignored.path)));
             let report = run_mean_times(design);
-            alarms.extend(findings(&report).iter().map(|(path, _)| format!("{name}: {path}")));
             let conditions = report.objectives.iter().flat_map(|verdict| verdict.known_conditions());
             let ignored = conditions.filter(|condition| condition.kind == "ignored");
             alarms.extend(ignored.map(|condition| format!("{name}: the condition {}", condition.key)));
