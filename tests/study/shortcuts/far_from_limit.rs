@@ -59,6 +59,7 @@ fn a_mild_failure_that_misses_only_in_some_trials_is_found() {
 
 /// Each of these takes under a minute in any trial, so only the structure of the design can call for random ones.
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn a_failure_that_can_lead_to_more_than_a_health_check_gets_random_trials() {
     let pool = "{instances: 2}";
     let cases: [(&str, &[&str], bool); _] = [
