@@ -86,6 +86,8 @@ fn saved_results_render_as_charts() {
         };
         let annual: &[&str] = match name {
             "stress.json" | "capacity.json" | "standby.json" => &[],
+            // Since 0.12, a list without failure rates has no annual estimate.
+            "list.json" | "doubts.json" if release.folder == V0_12.folder => &[],
             _ => &["availability", "exceedance", "causes"],
         };
         for chart in ["timeline", "losses"].iter().chain(annual).chain(specific) {
