@@ -83,11 +83,12 @@ impl Judge<'_> {
     }
 }
 
-/// Each open question concerns its objective, all services of that, and the failure that it names.
+/// Objects to the passes that have a settled condition other than a guess. Such a question concerns its objective, all
+/// services of that, and the failure that it names.
 fn open_questions(report: &Report) -> Vec<Objection> {
     let mut objections = Vec::new();
     for (number, objective) in report.objectives.iter().enumerate() {
-        for question in objective.open_questions() {
+        for question in objective.known_conditions().iter().filter(|condition| !condition.is_guess()) {
             let mut parts = vec![Part::Whole, Part::AllServices];
             if let Some(failure) = report.losses.iter().find(|failure| question.failure() == Some(&failure.label())) {
                 parts.push(Part::Failure(failure.name.clone()));
