@@ -43,9 +43,8 @@ pub struct Loss {
     #[doc(hidden)]
     #[serde(skip)]
     pub gray_servers: u32,
-    /// Whether the failure is simulated only because it was asked for by name, so that no objective covers it.
-    #[doc(hidden)]
-    #[serde(skip)]
+    /// Whether the failure is simulated only because it was asked for by name, so that no objective on failures covers it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_unlisted: bool,
 }
 
@@ -82,7 +81,7 @@ impl Loss {
     /// A copy for a report, which has only what is saved.
     #[doc(hidden)]
     pub fn listed(&self) -> Self {
-        Self { components: Vec::new(), mtbf: None, gray_servers: 0, is_unlisted: false, ..self.clone() }
+        Self { components: Vec::new(), mtbf: None, gray_servers: 0, ..self.clone() }
     }
 
     /// A copy of the entry of a report, with the `components` that its names give.

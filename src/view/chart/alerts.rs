@@ -6,6 +6,7 @@ use super::slide::Slide;
 use crate::failure::effects::judged::{Judged, by_failure};
 use crate::failure::{overload, scope};
 use crate::format::markup::Backticks;
+use crate::format::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, some_of};
 use hadr_results::estate::{figure_label, objective_label};
@@ -60,6 +61,11 @@ impl Slide {
 
     /// The objectives that the failure `when` does not meet at some start, with their figures.
     pub fn alert_failure(&mut self, report: &Report, when: &str) {
+        if report.losses.iter().any(|failure| failure.name == when && failure.is_unlisted)
+            && let Some(clause) = terms::not_covered(report)
+        {
+            self.alert(clause.into(), OCHER);
+        }
         let unmet = unmet_in(report, when);
         for same in unmet.chunk_by(|a, b| a.verdict == b.verdict) {
             let first = &same[0];

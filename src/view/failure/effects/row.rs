@@ -25,7 +25,7 @@ pub(crate) struct EffectRow<'a> {
     pub judgments: Vec<Judged<'a>>,
     /// The failures that have the worst verdict, unless all do.
     pub unmet_by: Option<String>,
-    /// False for the outage of the only site.
+    /// Whether an objective can cover it. None covers the only site, or a failure that is simulated only by its name.
     pub is_covered: bool,
 }
 
@@ -49,7 +49,7 @@ impl<'a> EffectRow<'a> {
             per_year: row.per_year(),
             unmet_by: (1..usual.len()).contains(&unmet.len()).then(|| names.joined(&unmet)),
             judgments,
-            is_covered: true,
+            is_covered: !row.failures[0].usual().failure.is_unlisted,
             impact: row.impact,
             failures: row.failures,
             incidents: Vec::new(),

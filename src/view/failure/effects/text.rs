@@ -3,8 +3,10 @@
 use super::load;
 use super::row::EffectRow;
 use crate::failure::alike::together;
+use crate::format::terms;
 use hadr_core::numerals::with_unit;
 use hadr_core::phrase::{cut, some_of};
+use hadr_results::Held;
 use hadr_results::effect::{
     Account, Affected, Class, Failback, FailureSummary, Form, Notice, Onset, Shortfall, Starts, Symptom, duration_text,
     features_text, slowest, users_text,
@@ -12,7 +14,6 @@ use hadr_results::effect::{
 use hadr_results::figure::amount::{count, data, lasting, reads_longer, time};
 use hadr_results::figure::frequency::how_often_briefly;
 use hadr_results::objective::reason::ObstacleKind;
-use hadr_results::{Held, Metric};
 use hadr_scenario::without_place;
 use std::collections::BTreeSet;
 
@@ -56,12 +57,7 @@ impl EffectRow<'_> {
             text.sentences.push(format!("{names} {}.", if incidents.len() == 1 { of_one } else { of_several }));
         }
         if !self.is_covered {
-            let objectives = &self.report.objectives;
-            if objectives.iter().any(|objective| objective.metric == Metric::Unavailability) {
-                text.sentences.push("Only the annual objectives cover this.".into());
-            } else if !objectives.is_empty() {
-                text.sentences.push("No objective covers this.".into());
-            }
+            text.sentences.extend(terms::not_covered(self.report).map(terms::sentence));
         }
         text
     }
