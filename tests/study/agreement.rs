@@ -11,6 +11,7 @@ use hadr::results::{Evaluation, Held, Scorecard, Verdict};
 use hadr::{Inquiry, Model, Parameter, Report, Study};
 use hadr_results::objective::decision::{Doubt, Measured, decide};
 use hadr_study::{Content, Replay, Scope, Screen, Sections, Times};
+use std::cell::Cell;
 use std::collections::BTreeMap;
 
 const CASES: &str = "tests/fixtures/verdicts";
@@ -52,8 +53,8 @@ fn assert_no_contradiction(screened: &[Verdict], of_run: &Verdicts, route: &str)
     }
 }
 
-/// Judges a design alone, and then by every study that has verdicts.
-fn assert_routes_agree(model: &Model) {
+/// Judges a design alone, and then by every study that has verdicts. Returns the verdict of the run.
+fn assert_routes_agree(model: &Model) -> Option<Held> {
     let of_run = verdicts(&study(model).run().unwrap().objectives);
     let assert_same = |objectives: &[Verdict], route: &str| assert_eq!(verdicts(objectives), of_run, "{route}");
 
@@ -86,6 +87,7 @@ fn assert_routes_agree(model: &Model) {
     let change = study(&without_objectives).against(model).unwrap();
     let imposed = scorecards(&change).pop().unwrap().standing.baseline_objectives;
     assert_same(&imposed, "the objectives of a baseline");
+    Held::worst(of_run.into_values())
 }
 
 #[test]
@@ -93,7 +95,12 @@ fn assert_routes_agree(model: &Model) {
 fn every_route_agrees_on_each_open_question_sampled() {
     let paths = files("tests/fixtures/defaults", ".yaml");
     let sample = Vec::from_iter(paths.into_iter().step_by(sample_size(6, 1)));
-    check_files(&sample, &|path| assert_routes_agree(&Model::load(path).unwrap().set("study.year.trials", 2).unwrap()));
+    let inconclusive = Cell::new(0);
+    check_files(&sample, &|path| {
+        let of_run = assert_routes_agree(&Model::load(path).unwrap().set("study.year.trials", 2).unwrap());
+        inconclusive.update(|count| count + usize::from(of_run == Some(Held::Undecided)));
+    });
+    assert!(inconclusive.get() > sample.len() / 4, "too few designs have an open question");
 }
 
 #[test]
@@ -103,8 +110,7 @@ fn every_route_agrees_on_a_pass_a_miss_and_an_open_question() {
     let open = missed.set(PROMOTION, "1 min").unwrap();
     let met = open.set("services.db.failover.voters", "managed").unwrap();
     for (model, verdict) in [(missed, Held::Missed), (open, Held::Undecided), (met, Held::Met)] {
-        assert_eq!(study(&model).run().unwrap().objectives[0].verdict, verdict);
-        assert_routes_agree(&model);
+        assert_eq!(assert_routes_agree(&model), Some(verdict));
     }
 }
 

@@ -1,6 +1,7 @@
 //! The two results of a judge. Only a [`Judgment`] can hold a pass.
 
 use hadr_results::objective::decision::{Doubt, Measured};
+use hadr_results::objective::remark::Remark;
 use hadr_results::report::ruling::{Objection, Part, Ruling};
 use hadr_results::{Held, Report, Verdict};
 use std::collections::BTreeMap;
@@ -15,6 +16,9 @@ impl Judgment {
         // An interruption can come before the search for open questions has ended.
         let is_unchecked = |verdict: &Verdict| verdict.conditions.is_none();
         ruling.challenge(|report| unchallenged(report, &is_unchecked, &ALL_PARTS));
+        for pass in ruling.report().objectives.iter().filter(|objective| objective.verdict == Held::Met) {
+            assert!(pass.known_conditions().iter().all(Remark::is_guess), "a pass has no open question");
+        }
         Self { ruling }
     }
 

@@ -336,7 +336,7 @@ pub(crate) fn cost(scorecard: &Scorecard) -> Option<&Cost> {
 /// The verdict on a design in a word, and its color; none without objectives.
 pub(crate) fn status(scorecard: &Scorecard) -> Option<(&'static str, Ink)> {
     let (word, ink) = match scorecard.verdict()? {
-        Held::Undecided if scorecard.standing.failing_applications.is_some() => {
+        Held::Undecided if scorecard.standing.failing_applications.as_ref().is_some_and(Vec::is_empty) => {
             terms::application_verdict(Held::Undecided)
         }
         held => terms::verdict(held),

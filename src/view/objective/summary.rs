@@ -133,7 +133,10 @@ impl<'a> Summary<'a> {
 
 impl Headline {
     pub fn of_estate(estate: &Estate) -> Self {
-        Self { verdict: estate.headline.verdict, tally: estate.headline.text.clone(), word: terms::application_verdict }
+        let headline = &estate.headline;
+        // “Unproven” is said only of a pass.
+        let word = if headline.counts.at_risk > 0 { terms::verdict } else { terms::application_verdict };
+        Self { verdict: headline.verdict, tally: headline.text.clone(), word }
     }
 
     fn of(report: &Report) -> Self {

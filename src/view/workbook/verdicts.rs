@@ -35,7 +35,7 @@ pub(super) fn sheet(report: &Report, judgments: &[Judgment]) -> Sheet {
 
 /// The verdict on an objective or on one of its subjects. Conditions are known only for the former.
 pub(super) fn status(report: &Report, objective: &Verdict, verdict: Held) -> (&'static str, Ink) {
-    let word = if is_estate(report) { terms::application_verdict } else { terms::verdict };
+    let word = if is_estate(report) && !objective.has_miss() { terms::application_verdict } else { terms::verdict };
     qualified(word, verdict, verdict == objective.verdict && report.is_conditional(objective))
 }
 
