@@ -15,10 +15,6 @@ pub struct Answer {
 }
 
 impl Answer {
-    pub fn new(path: String, value: String) -> Self {
-        Self { path, value, paste: None }
-    }
-
     /// Where it goes: the object of its line, or else its path.
     fn target(&self) -> &str {
         self.paste.as_ref().map_or(&self.path, |line| &line.within)
