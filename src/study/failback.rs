@@ -16,7 +16,8 @@ use hadr_core::seconds::{MINUTE, YEAR};
 use hadr_core::sorted::SortedSet;
 use hadr_record::annual::{Estimates, add_rows};
 use hadr_results::annual::failback::{FailbackEffect, MissingFailback};
-use hadr_results::report::weakness::WeaknessKind;
+use hadr_results::objective::remark::{Effect, Remark};
+use hadr_results::report::names::Names;
 use hadr_results::{Metric, Report, Row, SamplingSummary};
 use hadr_scenario::model::{Failback, Service, Writers};
 use hadr_scenario::query::find::{site, spots};
@@ -70,7 +71,9 @@ pub(crate) fn weigh(context: &Context, scenario: &Scenario, annual: &Baseline, r
 
     let subject = Subject::users(&missing.groups[0].users);
     let path = format!("services.{}.failover", missing.services[0]);
-    report.add_finding(WeaknessKind::MissingFailback(missing.clone()).of(subject, path), None);
+    let text = Names::new(report, scenario).titled(&missing.text(&report.repeated.users));
+    let advice = "; set `failback: immediate`, or a window in `failback_at`";
+    report.add_finding(Remark::of(&missing, Effect::Doubt, text).advise(advice).about(subject, path), None);
     for group in &missing.groups {
         let count = report.repeated.user_groups(&group.users);
         if count > 1 {

@@ -101,7 +101,7 @@ fn run_repeats_guesses_until_they_are_confirmed() {
     };
     let guessed = hadr_in(folder.path(), "import input.json").exits(0).stdout;
     let [entry, cause] = &findings(&guessed)[..] else { panic!("{:#?}", findings(&guessed)) };
-    assert!(entry.path == "users.api-users.enter" && entry.text.contains("entry point api is a guess"), "{entry:?}");
+    assert!(entry.key == "users.api-users.enter" && entry.text.contains("entry point api is a guess"), "{entry:?}");
     assert!(guessed.lines().nth(entry.line.unwrap() - 1).unwrap().contains("enter: api"));
     // The database waits for its node. The runner's dependency is a guess too, but no user needs it.
     for words in ["top cause for api-users, node,", "the input has no Nodes", "api.needs"] {

@@ -1,6 +1,8 @@
 //! Peaks that arise while health checks admit returning servers one after another.
 
-use crate::support::{MustReplace, RunOptions, assert_says, baseline, read, run_failures, run_mean_times};
+use crate::support::{
+    MustReplace, RunOptions, assert_omits, assert_says, baseline, read, run_failures, run_mean_times,
+};
 use hadr::results::{Held, Report};
 use hadr::view;
 
@@ -25,7 +27,7 @@ fn verdict(report: &Report) -> (Held, f64) {
 }
 
 fn transient(report: &Report) -> Option<&str> {
-    report.findings.iter().map(|finding| &*finding.text).find(|text| text.contains("counts this peak"))
+    report.findings.iter().find(|finding| finding.kind == "transient_peak").map(|finding| &*finding.text)
 }
 
 #[test]
@@ -54,6 +56,8 @@ fn the_finding_names_a_trial_that_shows_the_peak() {
         text,
         &["site north: when servers of web return", "briefly reaches 320%", "--timeline \"site north\" --trial"],
     );
+    assert_says(&view::full(&report, false), &["briefly reaches 320%"]);
+    assert_omits(&view::answer(&report, false), &["briefly reaches"]);
     let replay = run(&[], Some("site north"), text.rsplit(' ').next().unwrap().parse().ok());
     assert_eq!(transient(&replay), Some(text));
     let web = &replay.redistribution[0].pools.iter().find(|pool| pool.pool == "web").unwrap().stages;

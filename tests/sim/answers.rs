@@ -410,7 +410,7 @@ fn find(report: &Report, system: &System, case: &str, subject: &str, metric: &st
             return Found::UnknownName;
         }
         let finding = report.findings.iter().find(|finding| finding.text.starts_with(&format!("{subject}: ")));
-        return Found::Word(finding.map_or("nothing", |finding| &*finding.path).into());
+        return Found::Word(finding.map_or("nothing", |finding| &*finding.key).into());
     }
     if case == "objective" {
         let verdict = report.objectives.iter().find(|verdict| verdict.name == subject).expect("the objective exists");

@@ -3,7 +3,6 @@
 use crate::support::Tolerance::Absolute;
 use crate::support::{MustReplace, assert_near, assert_no_note, figure, read, run_mean_times};
 use hadr::results::{Held, Metric, Report};
-use hadr_results::objective::note::Note;
 
 const MINUTE: f64 = 60.0;
 const HOUR: f64 = 3600.0;
@@ -237,7 +236,7 @@ fn a_pass_says_if_its_interruptions_add_up_to_more_than_the_limit() {
     };
     let exceeded = met("rto: 30 min").objectives.remove(0).note.expect("a note");
     assert!(exceeded.contains("2 of them add up to 35 min for staff"), "{exceeded}");
-    assert_no_note(&met("rto: 36 min"), |note| matches!(note, Note::RepeatedInterruptions { .. }));
+    assert_no_note(&met("rto: 36 min"), &["repeated_interruptions"]);
 }
 
 /// The cut keeps the branches from `hq`, which `dr` still reaches. The operator needs 30 min, and the promotion 5 min.

@@ -27,7 +27,8 @@ fn a_very_long_failure_with_a_demand_profile_is_an_error_at_any_thread_count() {
     let exceeded = &saved["exceeded"][0];
     assert_eq!(exceeded["text"], saved["exceeded_limits"][0]);
     assert_eq!([&exceeded["kind"], &exceeded["subject"], &exceeded["cause"]], ["trial", "a", "demand"]);
-    assert_eq!(saved["objectives"][0]["notes"][0]["kind"], "limit_exceeded");
+    let note = &saved["objectives"][0]["notes"][0];
+    assert_eq!([&note["kind"], &note["cause"]], ["interrupted", "limit"]);
     assert!(hadr::read_report("saved.json", saved.to_string().as_bytes()).unwrap() == one);
 
     assert!(run_mean_times(baseline(&text.must_replace("000 years", " years"))).exceeded_limits.is_empty());

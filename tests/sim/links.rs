@@ -97,7 +97,7 @@ fn no_rpo_is_met_while_the_lag_grows() {
     let verdict = &report.objectives[0];
     assert_eq!((verdict.verdict, verdict.value), (Held::Missed, f64::INFINITY));
     assert_eq!(verdict.note.as_deref(), Some("160 Mbit/s of writes from a to b exceed the 159 Mbit/s of wan"));
-    assert!(report.findings.iter().any(|finding| finding.path == "links.wan.bandwidth"));
+    assert!(report.findings.iter().any(|finding| finding.key == "links.wan.bandwidth"));
     assert_eq!(run(REPLICATED, &["links.wan.bandwidth=161 Mbit/s"]).objectives[0].verdict, Held::Met);
 }
 

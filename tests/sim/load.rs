@@ -161,12 +161,10 @@ fn an_overload_is_never_a_clean_pass() {
     let report = run(&format!("{STANDBY}objectives: {{back: {{rto: 5 min}}}}"), &[]);
     assert_says(
         &view::full(&report, false),
-        &[
-            "PASS: 1 of 1 objective met",
-            "Overload: app@west at 150% after site east fails; over capacity for 14 h.",
-            "services.app.in_each.west.instances",
-        ],
+        &["PASS: 1 of 1 objective met", "Overload: app@west at 150% after site east fails; over capacity for 14 h."],
     );
+    let overload = report.findings.iter().find(|finding| finding.kind == "overload").expect("a finding");
+    assert_eq!(overload.key, "services.app.in_each.west.instances");
     assert_omits(&view::assumed(&run(STANDBY, &[]), false), &["overload"]);
     let silent = STANDBY.must_replace(", overload: serve", "");
     let report = run(&format!("{silent}objectives: {{back: {{rto: 5 min}}}}"), &[]);
@@ -229,11 +227,7 @@ fn a_partial_recovery_reports_the_duration_of_each_stage() {
     );
     assert_says(
         &view::full(&report, false),
-        &[
-            "! site east 1 in 43 years 1,200 1 min",
-            "The outage lasts 14 h for 400 users.",
-            "site east: 400 users (staff) down until the repair",
-        ],
+        &["! site east 1 in 43 years 1,200 1 min", "The outage lasts 14 h for 400 users."],
     );
     assert_says(
         &view::timeline(&report, None, false, false).unwrap(),

@@ -5,7 +5,6 @@ use crate::support::{
 };
 use hadr::results::{Metric, Report, Row};
 use hadr::view;
-use hadr_results::objective::note::Note;
 
 /// Down for 2 h in 200 h.
 const OUTAGES: &str = "outages: {history: {mtbf: 198 h, mttr: 2 h}}";
@@ -155,5 +154,5 @@ fn a_met_rto_names_the_outages_that_it_does_not_cover() {
     };
     let note = report(", needs: db").objectives.remove(0).note.expect("a note");
     assert_says(&note, &["not covered: service-wide outages", "db outage: history"]);
-    assert_no_note(&report(""), |note| matches!(note, Note::OutagesNotCovered { .. }));
+    assert_no_note(&report(""), &["outages_not_covered"]);
 }

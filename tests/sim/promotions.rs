@@ -3,7 +3,6 @@
 use crate::support::Tolerance::Absolute;
 use crate::support::{assert_near, assert_no_note, assert_says, figure, read, run_mean_times, try_read};
 use hadr::results::{Held, Metric, Report};
-use hadr_results::objective::note::Note;
 
 const MINUTE: f64 = 60.0;
 const HOUR: f64 = 3600.0;
@@ -206,7 +205,7 @@ objectives: {kept: {rpo: 1 min, after: instance}}
     assert_recovery(text, &[], ON_CALL + PROMOTION, 1.0);
     // The switchover loses nothing, and the failback waits for the link.
     assert_recovery(text, &["incidents.it=[{cut: to-prod, for: 12 h}]"], ON_CALL + PROMOTION, 0.0);
-    assert_no_note(&report(text, &[]), |note| matches!(note, Note::NoDataProtection));
+    assert_no_note(&report(text, &[]), &["no_data_protection"]);
 }
 
 const TIERS: &str = "

@@ -131,7 +131,8 @@ fn each_time_in_a_drill_in_csv_is_shown_with_its_step() {
 fn released_json_keys_are_still_written_with_their_types() {
     let stated = keys_of_stated_conditions();
     for (release, name, line, code) in results().into_iter().chain(OTHER_JSON) {
-        let released = parse(&release.fixture(name));
+        let mut released = parse(&release.fixture(name));
+        remove_deleted_remarks(&mut released);
         let line = if release.folder == V0_12.folder { line.into() } else { serving_overload(line) };
         let mut line = format!("{line} --format json");
         if name == "estate.json" && [V0_6, V0_7].iter().any(|one| one.folder == release.folder) {
@@ -171,6 +172,48 @@ fn released_json_keys_are_still_written_with_their_types() {
         changed.retain(|path| !path.ends_with(".figure.conditions[]"));
         assert_eq!(changed, [""; 0], "{path}");
     }
+}
+
+/// The kinds of note and finding that the changelog of 0.13 lists as no longer written, and that these results have.
+const DELETED_REMARKS: [&str; 9] = [
+    "utilization",
+    "no_outage",
+    "refused_demand",
+    "queued_load",
+    "exposed",
+    "repair_times_vary",
+    "users_stay_down",
+    "start_together",
+    "idle_wait",
+];
+
+/// Makes a released result what it would be without the remarks that are no longer written.
+fn remove_deleted_remarks(value: &mut Value) {
+    if let Value::Array(items) = value {
+        items.iter_mut().for_each(remove_deleted_remarks);
+    }
+    let Value::Object(members) = value else { return };
+    members.values_mut().for_each(remove_deleted_remarks);
+    if let Some(Value::Array(findings)) = members.get_mut("findings") {
+        findings.retain(|finding| !is_deleted(finding));
+    }
+    let Some(Value::String(note)) = members.get("note") else { return };
+    // Before 0.5, and in a scorecard, a note that repeats the figure has only its words.
+    let repeats_figure =
+        members.get("asks").and_then(Value::as_str).is_some_and(|asks| note.contains(&format!(" ({asks})")));
+    let mut has_lost_all = repeats_figure || note.contains("only because repair times vary");
+    if let Some(Value::Array(notes)) = members.get_mut("notes") {
+        notes.retain(|note| !is_deleted(note));
+        has_lost_all = notes.is_empty();
+    }
+    if has_lost_all {
+        members.remove("notes");
+        members.insert("note".into(), Value::Null);
+    }
+}
+
+fn is_deleted(remark: &Value) -> bool {
+    remark["kind"].as_str().is_some_and(|kind| DELETED_REMARKS.contains(&kind))
 }
 
 /// The end of a path, if it is within the conditions of a figure or a verdict.

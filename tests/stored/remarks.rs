@@ -2,10 +2,11 @@
 //! only as JSON and as words, so they hold whatever types represent it, and after its kind is no longer produced.
 //!
 //! `remarks.csv` has a row for each kind: a result that has it, and words that 0.12 showed for it in `report RESULT
-//! --full --format markdown`. The words are empty if only the JSON had its text. Kinds that 0.12 did not write, and
-//! `pairs_partly_sampled`, which takes over 5,000 pairs, are in the results of earlier releases.
+//! --full --format markdown`. The words are empty if only the JSON had its text. Conditions that 0.12 did not write are
+//! in the results of earlier releases. Such notes, and `pairs_partly_sampled`, which takes over 5,000 pairs, are in
+//! `rare_notes.json`. That has the invented data of `kinds.json`, and a `note` in the words of 0.12.
 //!
-//! Each result in `remarks/` is from `run` of the scenario beside it. `interrupted.json` and `study_ended.json` are
+//! Each other result in `remarks/` is from `run` of the scenario beside it. `interrupted.json` and `study_ended.json` are
 //! from `run` and `capacity` of `interrupted.yaml`, with so many trials that Ctrl-C ended them.
 
 use crate::V0_12;

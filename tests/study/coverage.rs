@@ -101,19 +101,16 @@ objectives: {{room: {{utilization: {{at_most: 95%, hours: {hours}}}}}}}
 }
 
 #[test]
-fn only_a_miss_through_the_spread_of_repairs_says_so() {
+fn the_spread_of_repairs_alone_can_miss_an_rto() {
     let text = |mttr: &str| {
         format!(
             "{{hadr: 1, services: {{erp: {{mttr: {mttr}}}}}, users: {{staff: {{count: 9, enter: erp}}}}, objectives: {{rto: 4 h}}}}"
         )
     };
-    let verdict = |mttr: &str| {
-        let report = judged(&text(mttr));
-        (only(&report).verdict, only(&report).note.as_ref().is_some_and(|note| note.contains("repair times vary")))
-    };
-    assert_eq!(verdict("3 h"), (Held::Missed, true));
-    assert_eq!(verdict("5 h"), (Held::Missed, false));
-    assert_eq!(verdict("{uniform: [3 h, 3 h]}"), (Held::Met, false));
+    let verdict = |mttr: &str| only(&judged(&text(mttr))).verdict;
+    assert_eq!(verdict("3 h"), Held::Missed);
+    assert_eq!(verdict("5 h"), Held::Missed);
+    assert_eq!(verdict("{uniform: [3 h, 3 h]}"), Held::Met);
     // The 95th percentile of an exponential distribution is ln 20 times its mean.
     let value = only(&judged(&text("3 h"))).value / HOUR;
     assert!((value / (3.0 * 20_f64.ln()) - 1.0).abs() < 0.15, "{value} h");

@@ -3,7 +3,7 @@
 use crate::support::{
     RunOptions, assert_omits, assert_says, model, read, read_text, run, run_failures, run_with, study_mean_times,
 };
-use hadr::results::{Excluded, Held, Note, Report, Verdict};
+use hadr::results::{Excluded, Held, Report, Verdict};
 use hadr::view;
 use hadr_results::objective::answer::Answer;
 use hadr_scenario::edit::Source;
@@ -142,8 +142,9 @@ fn what_an_objective_leaves_out_stands_beside_its_pass() {
     ] {
         let verdict = verdict(name, &[]);
         assert_eq!((verdict.verdict, verdict.known_conditions()), (Held::Met, &[][..]), "{name}");
-        let is_expected = |note: &Note| matches!(note, Note::OutOfScope { excludes, otherwise, .. } if *excludes == expected && otherwise.value > HOUR);
-        assert!(verdict.notes.iter().any(is_expected), "{name}: {:?}", verdict.notes);
+        let note = verdict.notes.iter().find(|note| note.otherwise.is_some()).expect(name);
+        assert_eq!((&*note.kind, &note.data["excludes"]), ("out_of_scope", &serde_json::json!(expected)));
+        assert!(note.otherwise.as_ref().unwrap().value > HOUR, "{name}: {note:?}");
     }
 }
 

@@ -54,12 +54,8 @@ fn removing_protection_is_worse_and_the_verdict_says_what_a_destruction_loses() 
             _ => Held::Undecided,
         };
         assert_eq!(verdict.verdict, held, "{name}");
-        let says = if held == Held::Undecided {
-            "the disks of dc1 are assumed to come back; if it is destroyed"
-        } else {
-            "if dc1 is destroyed"
-        };
-        assert_eq!(verdict.note.as_ref().is_some_and(|note| note.contains(says)), !name.is_empty(), "{verdict:?}");
+        let has_question = verdict.open_questions().any(|question| question.kind == "intact_site");
+        assert_eq!(has_question, held == Held::Undecided, "{verdict:?}");
         let changes = comparison.changes.iter().filter(|one| one.design == *name);
         let data = changes.filter(|one| matches!(one.row.metric, Metric::DataLost | Metric::DisasterDataLoss));
         let judged: Vec<Judged> = data.filter_map(|one| Some(one.change?.is)).collect();
@@ -98,7 +94,7 @@ objectives:
 fn every_format_reports_the_data_loss_of_a_single_server_with_an_rpo() {
     let text = "{hadr: 1, services: {db: {}}, objectives: {data: {rpo: {at_most: 1 h, of: db}}}}";
     let report = &run_all(text, 0, 0)[0].1;
-    crate::support::assert_says(&view::answer(report, false), &["if the site is destroyed, all data of db is lost"]);
+    assert_eq!(report.objectives[0].notes[0].kind, "no_data_protection");
     let texts = [
         view::full(report, false),
         view::markdown(report),

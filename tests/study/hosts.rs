@@ -7,7 +7,6 @@ use crate::support::{
 };
 use hadr::results::{Held, Metric};
 use hadr::{Report, view};
-use hadr_results::objective::note::Note;
 use serde_json::Value;
 
 const HOUR: f64 = 3600.0;
@@ -54,7 +53,7 @@ fn hosts_are_judged_if_there_is_no_other_pool() {
     let report = run_with(&text, &eleven);
     assert_verdict(&report, Held::Met, 1320.0 / (4.0 * 512.0));
     assert_says(&summary(&report), &["52% → 64%"]);
-    assert_no_note(&report, |note| matches!(note, Note::PoolsWithoutCapacity { .. }));
+    assert_no_note(&report, &["pools_without_capacity"]);
     assert_verdict(&run_with(&text, &["objectives.headroom.utilization.of=vm"]), Held::Missed, 1440.0 / 1536.0);
 }
 

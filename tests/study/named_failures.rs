@@ -1,9 +1,9 @@
 //! An objective judges exactly the failures that it names, and says what that leaves out.
 
-use crate::support::{MustReplace, assert_no_note, assert_says, model, study_mean_times, try_read};
+use crate::support::{MustReplace, assert_says, model, study_mean_times, try_read};
 use hadr::results::{Held, Verdict};
 use hadr::{Inquiry, Report, Study, read_report, view};
-use hadr_results::objective::note::Note;
+use hadr_results::objective::note::Narrowed;
 
 const HOUR: f64 = 3600.0;
 
@@ -346,9 +346,8 @@ fn a_pass_names_the_failures_of_other_kinds_that_exceed_its_limit() {
     for selection in ["instance", "instance web", "[zone, instance]"] {
         let text = after(MANAGED, selection);
         assert_says(&note(&text), &["not covered: service queue", "after which it would be missed"]);
-        assert_no_note(&study_mean_times(&model(&text.must_replace("10 min", "2 days"))), |note| match note {
-            Note::Narrowed { above_limit, other_kinds, .. } => !above_limit.is_empty() || !other_kinds.is_empty(),
-            _ => false,
-        });
+        for narrowed in verdict(&text.must_replace("10 min", "2 days")).read_notes::<Narrowed>() {
+            assert!(narrowed.above_limit.is_empty() && narrowed.other_kinds.is_empty(), "{selection}");
+        }
     }
 }

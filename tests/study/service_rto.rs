@@ -4,7 +4,6 @@ use crate::support::{MustReplace, assert_no_note, assert_says, model, study_mean
 use hadr::results::reason::Arithmetic;
 use hadr::results::{Held, Verdict};
 use hadr::{Report, Study};
-use hadr_results::objective::note::Note;
 
 const HOUR: f64 = 3600.0;
 
@@ -34,9 +33,7 @@ fn verdict(text: &str) -> Verdict {
     study_mean_times(&model(text)).objectives.remove(0)
 }
 
-fn is_about_users(note: &Note) -> bool {
-    matches!(note, Note::UsersDownLonger { .. } | Note::OwnPlace { .. })
-}
+const ABOUT_USERS: &[&str] = &["users_down_longer", "own_place"];
 
 /// Rounded down to 0.01 h, which is more than a default health check takes.
 fn hours(text: &str) -> f64 {
@@ -164,7 +161,7 @@ fn users_whose_own_site_is_down_send_no_requests() {
     assert_eq!((verdict.verdict, verdict.value), (Held::Met, 0.0));
     let note = verdict.note.as_ref().unwrap();
     assert!(note.starts_with("not covered: ") && note.contains("after which it would be missed"), "{note}");
-    assert_no_note(&report, is_about_users);
+    assert_no_note(&report, ABOUT_USERS);
 }
 
 /// The release fails requests for 3 h. No user sends any to `erp` or `web` if they enter `other`.
@@ -222,11 +219,11 @@ objectives: {back: {rto: 90 min, of: db, after: instance}}";
         report
     };
     let note = |text: &str| met(text).objectives.remove(0).note.expect("a note");
-    assert_no_note(&met(text), is_about_users);
+    assert_no_note(&met(text), ABOUT_USERS);
     let site = text.must_replace("after: instance", "after: site");
     assert_says(&note(&site), &["users are down for longer", "3 h for staff"]);
     let optional = site.must_replace("needs: db", "needs: {db: {then: limited}}");
-    assert_no_note(&met(&optional), is_about_users);
+    assert_no_note(&met(&optional), ABOUT_USERS);
     assert_says(&note(&optional.must_replace("of: db", "of: db, level: full")), &["3 h for staff"]);
 }
 

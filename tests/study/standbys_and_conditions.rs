@@ -400,11 +400,11 @@ objectives: {back: {rto: 24 h}}
 
 #[test]
 #[ignore = "slow: run with --include-ignored"]
-fn a_verdict_in_doubt_says_that_repair_times_vary() {
+fn repair_times_at_the_limit_are_too_close_to_tell() {
     let design = read(&fixture("repair-percentile"), &[]).designs.remove(0);
     let report = run_failures(design, &RunOptions::default());
     assert_eq!(report.objectives[0].verdict, Held::Undecided);
-    assert_says(&summary(&report), &["in doubt only because repair times vary"]);
+    assert_eq!(report.objectives[0].notes[0].kind, "too_close");
 }
 
 #[test]

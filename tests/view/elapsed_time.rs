@@ -72,10 +72,10 @@ services: {db: {capacities: [200 users, 80 users], overload: refuse, mttr: 1 h, 
 users: {staff: {count: 100, enter: db, demand: {base: 10%, periods: [10:00-12:00]}}}
 objectives: {rto: 3 h}";
     let summary = |text: &str| view::full(&study_mean_times(&model(text)), false);
-    assert_says(
-        &summary(text),
-        &["the outage recurs at each peak", "20 users (staff) down for up to 2 h at 7 peaks a week"],
-    );
+    assert_says(&summary(text), &["the outage recurs at each peak"]);
+    let findings = study_mean_times(&model(text)).findings;
+    let outage = findings.iter().find(|finding| finding.kind == "down_until_repair").expect("a finding");
+    assert_says(&outage.text, &["20 users (staff) down for up to 2 h at 7 peaks a week"]);
     assert_says(&summary(&text.must_replace("10%", "90%")), &["no recovery"]);
 }
 

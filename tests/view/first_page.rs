@@ -4,7 +4,6 @@ use super::examples::{ERP, mean_times, with_year};
 use super::{line, simulate};
 use crate::support::{MustReplace, Says, assert_omits, assert_says, hadr, hadr_in, model, temp_dir};
 use hadr::{Study, view};
-use hadr_results::report::weakness::WeaknessKind;
 
 /// A peak while servers return, a miss in random trials only, an incident, and a service that nobody needs.
 const SHOP: &str = "
@@ -160,7 +159,7 @@ fn the_wait_for_an_operator_is_not_blamed_on_a_heartbeat() {
     );
     assert_says(&view::markdown(&report), &["PASS", "db.failover.detect: heartbeat"]);
     for finding in report.doubtful_findings() {
-        assert!(!matches!(finding.kind().expect("a kind"), WeaknessKind::DecisiveAssumption { .. }), "{finding:?}");
+        assert_ne!(finding.kind, "decisive_assumption", "{finding:?}");
     }
 }
 

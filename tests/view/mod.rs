@@ -187,7 +187,7 @@ fn an_overload_in_normal_operation_is_not_attributed_to_a_failure() {
     assert!(line(&text, "  instance web/1").contains("400%"), "{text}");
     // Only the primary takes writes, so more instances would not help the database.
     for path in ["services.web.instances", "services.orders.capacity_each"] {
-        let findings: Vec<_> = report.findings.iter().filter(|one| one.path == path).collect();
+        let findings: Vec<_> = report.findings.iter().filter(|one| one.key == path).collect();
         assert!(findings.len() == 1 && findings[0].text.contains("in normal operation: "), "{findings:?}");
     }
     // The link matters only while the primary is in the other site.

@@ -3,7 +3,7 @@
 use super::examples::{ERP, compared, mean_times, with_year};
 use super::{company, line, report, saved};
 use crate::support::{MustReplace, assert_omits, assert_says};
-use hadr::results::{Finding, Held, Metric, Report, Verdict};
+use hadr::results::{Held, Metric, Remark, Report, Verdict};
 use hadr::view;
 use hadr_core::phrase::length;
 
@@ -39,7 +39,8 @@ fn a_crowded_result_fits_the_screen() {
         let objective = |index| Verdict { name: format!("{index}{name}"), ..base.objectives[0].clone() };
         report.objectives = (0..objectives).map(objective).collect();
         report.objectives[objectives - 1].verdict = Held::Missed;
-        report.findings = vec![Finding { text: name.repeat(3), path: name.clone(), line: Some(1), weakness: None }; 9];
+        report.findings =
+            vec![Remark { text: name.repeat(3), key: name.clone(), line: Some(1), ..Remark::default() }; 9];
         let caveats = ["precision_missed", "few_outages", "untried_combinations", "no_outages"];
         let caveats = caveats.map(|kind| serde_json::json!({"kind": kind, "of": name, "value": 0.5}));
         let sampling = serde_json::json!([{"method": "plain", "trials": 9, "episodes": 0, "target_precision": 0.1, "caveats": caveats}]);

@@ -5,7 +5,7 @@ use hadr::results::{Held, Report};
 use hadr::{Study, view};
 use hadr_core::phrase::length;
 use hadr_results::estate;
-use hadr_results::objective::note;
+use hadr_results::objective::note::{FeaturesBelow, Narrowed};
 use hadr_view::TextStyle;
 
 fn mean_times(text: &str) -> Report {
@@ -38,28 +38,28 @@ fn each_shipped_summary_is_short_and_keeps_every_verdict_and_caveat() {
             }
             for objective in &report.objectives {
                 assert!(text.contains(&format!("  {}  ", objective.name)), "{text}");
-                for note in objective.notes.iter().filter(|note| !note.repeats_figure()) {
-                    if let note::Note::Narrowed { .. } = note {
+                for note in &objective.notes {
+                    if let Some(narrowed) = note.read::<Narrowed>() {
                         // Of the omitted failures, a summary has those that would miss the objective.
-                        let [above_limit, _] = note.unjudged();
+                        let above_limit = narrowed.unjudged_misses();
                         assert_says(&text, &Vec::from_iter(above_limit.first().map(String::as_str)));
-                    } else if let note::Note::OnlySiteNotCovered { .. } = note {
+                    } else if note.only_site().is_some() {
                         assert!(
                             text.says("No objective covers this.") || text.says("objectives cover this."),
                             "{text}"
                         );
                         // The headline names it too, as a single point of failure.
                         assert_eq!(text.matches("\n  the only site  ").count(), 1, "{text}");
-                    } else if let note::Note::FeaturesBelow { has_conditions: false, .. } = note {
+                    } else if let Some(FeaturesBelow { has_conditions: false, .. }) = note.read() {
                         assert_says(&text, &["Not judged: "]);
                     } else {
-                        assert_says(&text.to_lowercase(), &[&note::clause(note, objective).to_lowercase()]);
+                        assert_says(&text.to_lowercase(), &[&note.labeled(&note.text).to_lowercase()]);
                     }
                 }
             }
 
             let unmet = report.objectives.len() - count(Held::Met);
-            let caveats = report.objectives.iter().filter(|one| one.explanation().is_some()).count();
+            let caveats = report.objectives.iter().filter(|one| one.note.is_some()).count();
             let bases = report.objectives.iter().filter(|one| one.basis.is_some()).count();
             let most = FIXED_LINES + report.objectives.len() + REASON_LINES * unmet + CAVEAT_LINES * (caveats + bases);
             let is_warning = |line: &&str| line.starts_with("! ");

@@ -41,9 +41,8 @@ fn a_pass_names_the_features_below_its_target() {
     assert_eq!(run(&SHOP.must_replace("sla: 99%", "sla: 99.99%")).objectives[0].note, None);
 }
 
-/// Scripts of 0.3 read these notes.
 #[test]
-fn a_note_that_states_the_figure_is_shown_once() {
+fn views_state_the_figure_without_a_note() {
     let pool = |instances: u32, objective: &str| {
         format!(
             "{{hadr: 1, places: {{dc: {{failures: {{}}}}}}, users: {{staff: {{count: 100, enter: web}}}},
@@ -59,8 +58,7 @@ fn a_note_that_states_the_figure_is_shown_once() {
         (pool(2, uptime), "no outage observed: over", "(at least 90%)"),
     ] {
         let report = run(&scenario);
-        let note = report.objectives[0].note.as_deref().expect("a note");
-        assert!(note.starts_with(figure) && note.ends_with(target), "{note}");
+        assert_eq!(report.objectives[0].note, None);
         assert_omits(&view::answer(&report, false), &[target]);
         for screen in [view::full(&report, false), view::markdown(&report)] {
             assert!(screen.contains(figure) && !screen.says(target), "{screen}");

@@ -5,7 +5,7 @@
 
 use hadr_core::checkpoint::digest_of;
 use hadr_core::ordering::CollectTree;
-use hadr_results::objective::note::Note;
+use hadr_results::objective::note::Narrowed;
 use hadr_results::report::standing::LeftOut;
 use hadr_results::{Kind, Report, Verdict};
 use hadr_scenario::model::{DataLossCost, Map, Objective};
@@ -187,10 +187,8 @@ impl Baseline {
 pub(crate) fn omissions(report: &Report) -> Vec<(String, String)> {
     let mut all = Vec::new();
     for verdict in &report.objectives {
-        for note in &verdict.notes {
-            if let Note::Narrowed { above_limit, .. } = note {
-                all.extend(above_limit.iter().map(|failure| (verdict.name.clone(), failure.clone())));
-            }
+        for Narrowed { above_limit, .. } in verdict.read_notes() {
+            all.extend(above_limit.into_iter().map(|failure| (verdict.name.clone(), failure)));
         }
     }
     all

@@ -7,7 +7,7 @@ use crate::model::reported_settings;
 use hadr_core::checkpoint::{Checkpoint, Role, Shard, Store};
 use hadr_results::failure::overload::PoolOverload;
 use hadr_results::objective::decision::Measured;
-use hadr_results::objective::note::Note;
+use hadr_results::objective::note::Unproven;
 use hadr_results::{Report, Verdict};
 use hadr_scenario::{Design, Setting};
 use hadr_study::standing::unjudged_overload;
@@ -209,5 +209,5 @@ impl<'a> Session<'a> {
 }
 
 fn is_unproven(verdict: &Verdict) -> bool {
-    verdict.notes.iter().any(|note| matches!(note, Note::Unproven { .. }))
+    verdict.has_note::<Unproven>()
 }

@@ -2,6 +2,7 @@
 
 use crate::failure::repeated::with_others;
 use crate::figure::amount::time;
+use crate::objective::remark::RemarkData;
 use hadr_core::phrase::some_of;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -19,6 +20,10 @@ pub struct MissingFailback {
     pub groups: Vec<FailbackEffect>,
     /// By how much a failback lowers the expected cost per year; none if nothing has a price.
     pub saving: Option<f64>,
+}
+
+impl RemarkData for MissingFailback {
+    const KIND: &'static str = "missing_failback";
 }
 
 /// The downtime of one user group, in seconds per year.

@@ -5,7 +5,7 @@ use super::main_wait::MainWait;
 use super::topics::may_affect;
 use crate::ServiceFigure;
 use crate::figure::amount::{hours, hours_beside};
-use crate::objective::note::Note;
+use crate::objective::note::{MarkedUntested, MissedInTest, Unproven};
 use crate::report::declared::Declared;
 use crate::report::evidence::is_same_service;
 use crate::report::subjects::implied_applications;
@@ -138,11 +138,8 @@ pub(super) fn shares_conditions(objective: &Verdict, figure: &ServiceFigure) -> 
 }
 
 /// Those whose passes a run has withheld.
-fn unproven_services(objective: &Verdict) -> impl Iterator<Item = &String> {
-    objective.notes.iter().flat_map(|note| match note {
-        Note::Unproven { services } => &services[..],
-        _ => &[],
-    })
+fn unproven_services(objective: &Verdict) -> impl Iterator<Item = String> {
+    objective.read_notes().flat_map(|note: Unproven| note.services)
 }
 
 impl Application {
@@ -257,18 +254,10 @@ impl TargetResult {
     }
 
     fn new(report: &Report, declared: &Declared, objective: &Verdict, figure: &ServiceFigure) -> Self {
-        let why_untested = objective.notes.iter().find_map(|note| match note {
-            Note::MarkedUntested { reason } => Some(reason.clone()),
-            _ => None,
-        });
-        let mut has_evidence = false;
-        let mut evidence = None;
-        for note in &objective.notes {
-            if let Note::MissedInTest { subject, measured, .. } = note {
-                has_evidence = true;
-                evidence = evidence.or(is_same_service(&figure.service, subject).then_some(*measured));
-            }
-        }
+        let why_untested = objective.read_notes().next().map(|note: MarkedUntested| note.reason);
+        let has_evidence = objective.has_note::<MissedInTest>();
+        let mut tests = objective.read_notes::<MissedInTest>();
+        let evidence = tests.find(|test| is_same_service(&figure.service, &test.subject)).map(|test| test.measured);
         let is_conditional = if evidence.is_some() {
             false
         } else if !has_evidence && objective.conditions.is_some() && shares_conditions(objective, figure) {

@@ -3,7 +3,7 @@
 use super::application::TargetResult;
 use super::state::{applications_of, gaps};
 use crate::objective::decision::Doubt;
-use crate::objective::note::Note;
+use crate::objective::note::Unproven;
 use crate::report::ruling::{Objection, Part};
 use crate::report::subjects::is_estate;
 use crate::{Held, Metric, Report};
@@ -64,8 +64,7 @@ fn unproven_passes(report: &mut Report) -> Vec<Objection> {
             continue;
         }
         objections.extend(Objection::to_parts(number, &parts, Doubt::GuessedPass));
-        let notes = objective.notes.iter().cloned().chain([Note::Unproven { services }]).collect();
-        objective.set_notes(notes);
+        objective.add_note(Unproven { services }.remark());
     }
     objections
 }

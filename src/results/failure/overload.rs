@@ -2,7 +2,6 @@
 
 use crate::endless;
 use crate::figure::amount::beside;
-use crate::objective::note::Note;
 use crate::{ALWAYS, LoadPoint, Metric, Report, Row};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use serde::{Deserialize, Serialize};
@@ -38,11 +37,8 @@ impl Report {
 /// `above_capacity`, without the pools that work off a backlog within its `delay`.
 pub fn overloads(report: &Report) -> Vec<(f64, &Row)> {
     let mut all = above_capacity(report);
-    for note in report.objectives.iter().flat_map(|verdict| &verdict.notes) {
-        if let Note::QueuedLoad { pools } = note {
-            all.retain(|(_, row)| !pools.contains(&row.of));
-        }
-    }
+    let queuing = report.all_queuing_pools();
+    all.retain(|(_, row)| !queuing.contains(&row.of));
     all
 }
 

@@ -2,19 +2,58 @@
 
 use super::Candidate;
 use crate::failure::overload;
+use crate::figure::amount::time;
 use crate::figure::cut_set::{Cause, CauseKind};
-use crate::objective::reason::{Arithmetic, Reason};
-use crate::report::weakness::{TimedPhase, WeaknessKind};
+use crate::objective::reason::{Arithmetic, Reason, WaitKind};
+use crate::objective::remark::{Effect, Remark, RemarkData};
+use crate::report::subjects::objective_label;
 use crate::{Held, Report, Scope};
 use hadr_core::event::{Subject, SubjectKind};
 use hadr_core::ordering::CollectTree;
 use hadr_core::value::Span;
 use hadr_scenario::model::{Map, Rates};
 use hadr_scenario::{Design, Rate, Scenario, without_place};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 /// The annual rows with a `because` whose failure rates are marked.
 const TOP_CAUSES: usize = 3;
+
+/// The data of the finding that the verdict of an RTO or an RPO depends on an assumed value.
+#[derive(Serialize, Deserialize)]
+pub struct DecisiveAssumption {
+    /// The name of the objective.
+    pub subject: String,
+    /// The assumed value, as a scenario would state it.
+    pub value: String,
+}
+
+impl RemarkData for DecisiveAssumption {
+    const KIND: &'static str = "decisive_assumption";
+}
+
+/// The recovery phases whose duration a scenario key sets.
+#[derive(Clone, Copy, Serialize)]
+#[serde(rename_all = "snake_case")]
+enum TimedPhase {
+    Decision,
+    Failover,
+    Detection,
+    Restore,
+    Repair,
+}
+
+impl TimedPhase {
+    fn of(wait: WaitKind) -> Self {
+        match wait {
+            WaitKind::Detection | WaitKind::Response | WaitKind::Notice => Self::Detection,
+            WaitKind::Decision | WaitKind::Eviction => Self::Decision,
+            WaitKind::Restore | WaitKind::CatchUp => Self::Restore,
+            WaitKind::Repair | WaitKind::SparePart => Self::Repair,
+            _ => Self::Failover,
+        }
+    }
+}
 
 /// A summand of a recovery time or a data loss, with the path of the key that sets it.
 struct Summand<'r> {
@@ -81,13 +120,22 @@ pub(super) fn decisive(report: &mut Report) -> Vec<Candidate> {
             if deciding.iter().any(|(part, ..)| part.path != assumption.path && part.is_within(&assumption.path)) {
                 continue;
             }
-            let kind = WeaknessKind::DecisiveAssumption { value: assumption.value.clone(), phase, duration };
-            let subject = Subject::new(SubjectKind::Objective, &verdict.name);
-            all.push(Candidate { severity: verdict.limit, weakness: kind.of(subject, assumption.path.clone()) });
+            let text = format!(
+                "{}: the verdict depends on an assumed {}, which accounts for {}",
+                objective_label(report, verdict),
+                assumption.value,
+                time(duration)
+            );
+            let data = DecisiveAssumption { subject: verdict.name.clone(), value: assumption.value.clone() };
+            let finding = Remark::of(&data, Effect::Assumed, text)
+                .about(Subject::new(SubjectKind::Objective, &verdict.name), assumption.path.clone())
+                .with("phase", phase)
+                .with("duration", duration);
+            all.push(Candidate { severity: verdict.limit, finding });
         }
     }
     for assumption in &mut report.assumed {
-        assumption.decides |= all.iter().any(|found| found.weakness.path == assumption.path);
+        assumption.decides |= all.iter().any(|found| found.finding.key == assumption.path);
     }
     all
 }

@@ -4,8 +4,8 @@ use crate::figure::amount::count;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-pub(crate) const PAIR_SEARCH_CUT_SHORT: &str =
-    "the search for double failures was cut short: raise `study.max_pair_trials`";
+/// The words for a search for double failures that has reached its limit.
+pub const PAIR_SEARCH_CUT_SHORT: &str = "the search for double failures was cut short: raise `study.max_pair_trials`";
 
 /// A limit on its work that a study has exceeded.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

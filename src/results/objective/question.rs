@@ -4,7 +4,7 @@
 //! to paste for an answer is worth finding only for a question that remains. A work directory may hold it meanwhile.
 
 use super::answer::{self, Answer};
-use super::note::Excluded;
+use super::excluded::Excluded;
 use super::otherwise::Otherwise;
 use super::remark::{Effect, Remark};
 use hadr_core::phrase::one_line;

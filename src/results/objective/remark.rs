@@ -1,4 +1,4 @@
-//! The one type for what a result says beside its figures: conditions, notes, findings and caveats.
+//! The one type for what a result says beside its figures: conditions, notes and findings.
 //!
 //! The file that finds a remark also words it. A view selects remarks by their [`Effect`], and shows their text.
 //! A kind whose data a view reads has a struct that implements [`RemarkData`]. No other kind needs a type, so a result
@@ -68,6 +68,12 @@ pub enum Effect {
     Reason,
     /// The design has a weakness.
     Finding,
+    /// The finding can mean that any verdict is wrong.
+    Doubt,
+    /// The finding is about something that no objective counts, so only the full report shows it.
+    Detail,
+    /// The finding is for programs, since the table of failures tells people the same.
+    Repetition,
     /// An annual estimate is less reliable than it looks.
     Caveat,
 }
@@ -142,7 +148,9 @@ impl Effect {
             Self::Guess | Self::Condition => format!("condition: {clause}"),
             Self::NotCovered => format!("not covered: {clause}"),
             Self::Assumed => format!("assumed: {clause}"),
-            Self::Reason | Self::Finding | Self::Caveat => clause.into(),
+            Self::Reason | Self::Finding | Self::Doubt | Self::Detail | Self::Repetition | Self::Caveat => {
+                clause.into()
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 //! A link that cannot carry the writes that are replicated over it.
 
+use super::remark::RemarkData;
 use crate::figure::amount::data_rate;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -15,6 +16,10 @@ pub struct Saturation {
     /// Whether the writes follow demand, so that `writes` is their mean over a week.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_mean: bool,
+}
+
+impl RemarkData for Saturation {
+    const KIND: &'static str = "saturated_link";
 }
 
 impl fmt::Display for Saturation {

@@ -1,7 +1,7 @@
 //! What a scenario states and no trial measures, as far as views need it to speak in the words of its author.
 
 use crate::objective::guess::guess_reason;
-use crate::objective::note::Note;
+use crate::objective::note::MarkedUntested;
 use crate::{Held, Metric, Report, Verdict};
 use hadr_core::phrase::one_line;
 use hadr_core::spelling::folded;
@@ -63,8 +63,7 @@ impl Report {
     #[doc(hidden)]
     pub fn stated_limit(&self, objective: &Verdict) -> Option<f64> {
         // The copy in a scorecard has no notes.
-        let notes = &self.objective(&objective.name).unwrap_or(objective).notes;
-        let is_marked = notes.iter().any(|note| matches!(note, Note::MarkedUntested { .. }));
+        let is_marked = self.objective(&objective.name).unwrap_or(objective).has_note::<MarkedUntested>();
         let key = stated_zero(objective);
         let is_stated = |declared: &Declared| {
             let services = declared.untested.get(&objective.name).into_iter().flatten();
@@ -94,19 +93,27 @@ pub struct Guess {
 }
 
 impl Declared {
+    /// Returns the titles of the places and services of a scenario, and nothing else.
+    pub(super) fn only_titles(scenario: &Scenario) -> Self {
+        let mut declared = Self { longer_names: longer_names(scenario), ..Self::default() };
+        for (name, place) in &scenario.places {
+            declared.site_titles.extend(place.title.as_ref().map(|title| (name.clone(), one_line(title))));
+        }
+        for (name, service) in scenario.shown_services() {
+            declared.titles.extend(service.title.as_ref().map(|title| (name.clone(), one_line(title))));
+        }
+        declared
+    }
+
     pub(crate) fn new(design: &Design, objectives: &[Verdict]) -> Self {
         let scenario = &design.scenario;
-        let mut declared =
-            Self { unread: scenario.unread.clone(), longer_names: longer_names(scenario), ..Self::default() };
+        let mut declared = Self { unread: scenario.unread.clone(), ..Self::only_titles(scenario) };
         for (text, doubt) in &scenario.doubts {
             declared.doubts.insert(text.clone(), doubt.of.iter().map(|service| service.0.clone()).collect());
             if !doubt.about.is_empty() {
                 declared.doubted.insert(text.clone(), doubt.about.clone());
             }
             declared.doubted_values.extend(doubt.value.clone().map(|value| (text.clone(), value)));
-        }
-        for (name, place) in &scenario.places {
-            declared.site_titles.extend(place.title.as_ref().map(|title| (name.clone(), one_line(title))));
         }
         for (name, service) in scenario.shown_services() {
             let is_bare_provider = service.sla.is_some() && service.details.is_empty();
@@ -115,7 +122,6 @@ impl Declared {
             }
             declared.tiers.extend(service.tier.map(|tier| (name.clone(), tier)));
             declared.stored_on.extend(scenario.storage_of(name).map(|storage| (name.clone(), storage.into())));
-            declared.titles.extend(service.title.as_ref().map(|title| (name.clone(), one_line(title))));
             if !service.details.is_empty() {
                 declared.details.insert(name.clone(), service.details.clone());
             }

@@ -3,17 +3,16 @@
 //! An entry has no data if a release before 0.5 saved it. What views need to know about it comes from `earlier.rs`.
 
 use super::earlier;
-use super::weakness::WeaknessKind;
+use super::finding::OUTAGE_WITHOUT_FAILURE;
 use crate::annual::failback::MissingFailback;
 use crate::failure::label::site;
 use crate::failure::timeline::TimelineEntry;
 use crate::figure::cut_set::{CauseKind, CutSet};
 use crate::figure::lost_data::LostData;
-use crate::objective::note;
 use crate::objective::reason::Reason;
-use crate::objective::remark::Remark;
+use crate::objective::remark::{Effect, Remark};
 use crate::objective::target::Target;
-use crate::{Finding, Held, Metric, PLANNED, Report, Row, Timeline, Verdict};
+use crate::{Held, Metric, PLANNED, Report, Row, Timeline, Verdict};
 use std::borrow::Cow;
 
 impl Report {
@@ -97,35 +96,46 @@ impl Report {
         rows.find(|row| row.when == when && row.of == users)
     }
 
-    /// The findings for a reader who does not edit the scenario, without brief peaks, which no user notices.
+    /// Returns the findings that are worth a place in a summary, without their advice.
     #[doc(hidden)]
-    pub fn risk_statements(&self) -> impl Iterator<Item = String> {
-        self.findings.iter().filter_map(|finding| match &finding.weakness {
-            Some(weakness) if matches!(weakness.kind, WeaknessKind::TransientPeak { .. }) => None,
-            Some(weakness) => Some(weakness.statement(&finding.path, self)),
-            None => earlier::risk_statement(&finding.text).map(String::from),
-        })
+    pub fn risk_statements(&self) -> impl Iterator<Item = &str> {
+        let risks =
+            self.findings.iter().filter(|one| !matches!(one.finding_effect(), Effect::Detail | Effect::Repetition));
+        risks.map(Remark::finding_statement)
     }
 
-    /// The findings that can mean that a verdict is wrong. Those of results saved before 0.5 have no kind, and all count.
+    /// Returns the findings that can mean that a verdict is wrong.
     #[doc(hidden)]
-    pub fn doubtful_findings(&self) -> impl Iterator<Item = &Finding> {
-        self.findings.iter().filter(|finding| finding.kind().is_none_or(WeaknessKind::is_doubt))
+    pub fn doubtful_findings(&self) -> impl Iterator<Item = &Remark> {
+        self.findings
+            .iter()
+            .filter(|one| matches!(one.finding_effect(), Effect::Doubt | Effect::Caveat | Effect::Assumed))
     }
 
-    /// Whether normal operation has outages, which the figures and curves of a failure leave out.
+    /// Tells whether normal operation has outages, which the figures and curves of a failure leave out.
     #[doc(hidden)]
     pub fn has_outages_without_failure(&self) -> bool {
-        self.findings.iter().any(|finding| matches!(finding.kind(), Some(WeaknessKind::OutageWithoutFailure { .. })))
+        self.findings.iter().any(|finding| finding.kind == OUTAGE_WITHOUT_FAILURE)
     }
 
-    /// The finding that a failback would save downtime.
+    /// Returns the data of the finding that a failback would save downtime.
     #[doc(hidden)]
-    pub fn missing_failback(&self) -> Option<&MissingFailback> {
-        self.findings.iter().find_map(|finding| match finding.kind()? {
-            WeaknessKind::MissingFailback(missing) => Some(missing),
-            _ => None,
-        })
+    pub fn missing_failback(&self) -> Option<MissingFailback> {
+        self.findings.iter().find_map(Remark::read)
+    }
+}
+
+impl Remark {
+    /// Returns the effect of a finding, also if a release before 0.13 saved it.
+    #[doc(hidden)]
+    pub fn finding_effect(&self) -> Effect {
+        self.effect.unwrap_or_else(|| earlier::finding_effect(self))
+    }
+
+    /// Returns the text of a finding without its advice, also if a release before 0.13 saved it.
+    #[doc(hidden)]
+    pub fn finding_statement(&self) -> &str {
+        if self.effect.is_some() { self.statement() } else { earlier::finding_statement(&self.text) }
     }
 }
 
@@ -167,18 +177,5 @@ impl Verdict {
     #[doc(hidden)]
     pub fn open_questions(&self) -> impl Iterator<Item = &Remark> {
         self.known_conditions().iter().filter(|condition| self.verdict == Held::Undecided && !condition.is_guess())
-    }
-
-    /// Its note, without what only repeats the figure and the target.
-    #[doc(hidden)]
-    pub fn explanation(&self) -> Option<String> {
-        let mut notes = self.notes.clone();
-        let conditions = self.known_conditions();
-        if (notes.is_empty() && conditions.is_empty()) || self.has_unworded_questions() {
-            let text = self.note.as_ref()?;
-            return earlier::stated_figure(self).is_none().then(|| text.clone());
-        }
-        notes.retain(|note| !note.repeats_figure());
-        note::with_conditions(&notes, &self.worded_conditions(), self)
     }
 }

@@ -1,12 +1,16 @@
-//! Recovers what earlier results did not save: the identity of figures before 0.4, and the data behind sentences before
-//! 0.5. No other code may read a sentence of a report.
+//! Recovers what earlier results did not save: the identity of figures before 0.4, the data behind sentences before 0.5,
+//! and the effects and statements of remarks before 0.13. No other code may read a sentence of a report.
 
 use super::declared::{Declared, Guess, is_untested_target};
 use crate::failure::label;
 use crate::figure::cut_set::{Cause, CauseKind, CutSet};
 use crate::figure::identity::{Figure, FigureId, Measure, Statistic};
+use crate::objective::condition;
 use crate::objective::guess::guess_reason;
-use crate::{Held, Metric, PLANNED, Report, Row, Scope, Verdict};
+use crate::objective::note::OnlySite;
+use crate::objective::remark::{Effect, Remark};
+use crate::{Caveat, CaveatKind, Held, Metric, PLANNED, Report, Row, Scope, Verdict};
+use serde::Deserialize;
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
@@ -15,6 +19,19 @@ impl Verdict {
     #[doc(hidden)]
     pub fn stated_figure(&self) -> Option<&str> {
         if self.figure.is_some() { None } else { stated_figure(self) }
+    }
+
+    /// Returns the words of all its notes, which only [`Verdict::note`] has before 0.13, and in the copy of a scorecard.
+    /// They lack a first note that repeats the figure, and the guesses, since views word these themselves.
+    #[doc(hidden)]
+    pub fn words_of_notes(&self) -> Option<&str> {
+        let mut words = self.note.as_deref()?;
+        if let Some((_figure, rest)) = words.split_once(&format!(" ({})", self.asks)) {
+            words = rest.trim_prefix("; ");
+        }
+        let guesses = condition::clauses(&Vec::from_iter(&*self.worded_conditions())).join("; ");
+        words = words.trim_suffix(&guesses).trim_suffix("; ");
+        (!words.is_empty()).then_some(words)
     }
 
     /// The figure that was judged; none if the objective is untested. `downtime` is that of the same design.
@@ -44,6 +61,41 @@ impl Verdict {
     }
 }
 
+impl Remark {
+    /// Returns the outage of the only site, if the note leaves that out. It had a kind of its own before 0.13.
+    #[doc(hidden)]
+    pub fn only_site(&self) -> Option<OnlySite> {
+        if self.kind == "only_site_not_covered" { OnlySite::deserialize(&self.data).ok() } else { self.read() }
+    }
+}
+
+impl Report {
+    /// Returns [`Report::queuing_pools`], which notes had before 0.13.
+    pub(crate) fn all_queuing_pools(&self) -> BTreeSet<String> {
+        let mut all = self.queuing_pools.clone();
+        for note in self.objectives.iter().flat_map(|verdict| &verdict.notes).filter(|note| note.kind == "queued_load")
+        {
+            all.extend(
+                note.data.get("pools").and_then(|pools| Vec::<String>::deserialize(pools).ok()).unwrap_or_default(),
+            );
+        }
+        all
+    }
+}
+
+impl Caveat {
+    /// Returns the caveat as this release would write it. Before 0.13, `largest_share` was the value of `few_outages`.
+    #[doc(hidden)]
+    pub fn in_current_form(&self) -> Self {
+        match &self.kind {
+            CaveatKind::Other(kind) if kind == "few_outages" => {
+                Self { kind: CaveatKind::PrecisionMissed, value: None, largest_share: self.value, ..self.clone() }
+            }
+            _ => self.clone(),
+        }
+    }
+}
+
 /// The figure as a note states it, before the target: `web at 125% (at most 80%)`.
 pub(crate) fn stated_figure(verdict: &Verdict) -> Option<&str> {
     verdict.note.as_deref()?.strip_suffix(&format!(" ({})", verdict.asks))
@@ -55,18 +107,35 @@ pub(crate) fn target(verdict: &Verdict) -> String {
     target.replace(" %", "%").replace("without planned work", "excluding maintenance").replace("the cases", "trials")
 }
 
-/// A finding without its advice; none for a brief peak.
-pub(crate) fn risk_statement(finding: &str) -> Option<&str> {
-    const ADVICE: [&str; 6] = [
-        "; add capacity, or set `",
+/// Returns the effect of a finding from before 0.13. One from before 0.5 has no kind either, and may question any verdict.
+pub(crate) fn finding_effect(finding: &Remark) -> Effect {
+    match &*finding.kind {
+        "down_until_repair" | "overload" => Effect::Repetition,
+        "transient_peak" => Effect::Detail,
+        "" if finding.text.contains("objective counts this") => Effect::Detail,
+        "latent_failure" | "looser_dependency" | "looser_rpo" | "unplaced_guests" => Effect::Finding,
+        "decisive_assumption" => Effect::Assumed,
+        "guessed_cause" | "implied_links" => Effect::Caveat,
+        _ => Effect::Doubt,
+    }
+}
+
+/// Cuts the advice off the text of a finding from before 0.13.
+pub(crate) fn finding_statement(text: &str) -> &str {
+    const ADVICE: [&str; 11] = [
+        "; add capacity, or ",
+        "; shed load, retry less",
+        "; raise `bandwidth`",
+        "; if it is a full backup, ",
+        "; if it holds only logs, ",
         "; set `drain`",
-        "; state `for`",
+        "; set `failback",
+        "; state ",
         "; if they cannot, set `",
         "; also guessed: ",
         ": is a `needs`",
     ];
-    let end = ADVICE.iter().find_map(|start| finding.rfind(start)).unwrap_or(finding.len());
-    (!finding.contains("objective counts this")).then(|| &finding[..end])
+    &text[..ADVICE.iter().find_map(|start| text.rfind(start)).unwrap_or(text.len())]
 }
 
 /// The instance whose maintenance ends in a moment of a timeline.

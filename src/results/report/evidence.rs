@@ -4,7 +4,7 @@ use super::declared::stated_zero;
 use super::ruling::{Objection, Part};
 use crate::ServiceFigure;
 use crate::objective::decision::Doubt;
-use crate::objective::note::Note;
+use crate::objective::note::MissedInTest;
 use crate::{Held, Report};
 use hadr_scenario::Scenario;
 
@@ -42,7 +42,9 @@ pub fn object(report: &mut Report, scenario: &Scenario) -> Vec<Objection> {
                 }
             }
             let date = miss.date.map(String::from);
-            notes.push(Note::MissedInTest { subject: miss.service.into(), measured: miss.seconds, date });
+            notes.push(
+                MissedInTest { subject: miss.service.into(), measured: miss.seconds, date }.remark(verdict.metric),
+            );
         }
         notes.extend_from_slice(&verdict.notes);
         objections.extend(Objection::to_parts(number, &parts, Doubt::MissedInTest));

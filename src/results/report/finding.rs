@@ -1,76 +1,81 @@
-//! A finding, and its place among those of a report.
+//! The findings of a report: their order, and their form in the JSON.
 
-use super::weakness::{Rank, Weakness, WeaknessKind};
 use crate::Report;
+use crate::objective::remark::Remark;
 use hadr_core::event::Subject;
 use hadr_core::ordering::SharedSort;
-use serde::{Deserialize, Serialize};
+use hadr_core::phrase::plural;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-/// How many findings of `Rank::Observed` come right after the most severe finding.
+/// The kind of the finding that normal operation has outages.
+pub const OUTAGE_WITHOUT_FAILURE: &str = "outage_without_failure";
+/// The kind of the finding that links which the scenario does not state cause most downtime.
+pub const IMPLIED_LINKS: &str = "implied_links";
+
+/// So many findings of [`Rank::Observed`] come right after the most severe finding.
 const PROMINENT: usize = 2;
 
-/// A weakness of the design, with the scenario key and line that affect it.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Finding {
-    /// The weakness and its consequence, for people.
-    pub text: String,
-    /// The scenario key to change: `services.web.instances`.
-    pub path: String,
-    /// The line of `path` in the scenario, from 1, if it has one.
-    pub line: Option<usize>,
-    /// The data of `text`. None in results saved before 0.5, and for a kind from a later release.
-    #[serde(flatten)]
-    pub weakness: Option<Weakness>,
+/// Where a finding is listed. The ranks take their places in this order, so a later one displaces an earlier one.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    /// These findings follow from the figures, and the most severe comes first.
+    BySeverity,
+    /// A trial has shown these findings. They can mean that a verdict is too optimistic, so a few come second, and the
+    /// others last.
+    Observed,
+    /// These findings come first, since they explain why services miss their RTO.
+    Estate,
+    /// This finding comes second, since the top cause of downtime may not exist.
+    GuessedCause,
+    /// This finding comes first, since the causes of downtime are only its symptoms.
+    MissingFailback,
+    /// This finding comes first, since every figure may describe another service.
+    GuessedEntry,
+    /// This finding comes second, since most of the downtime is assumed.
+    ImpliedLinks,
+    /// This finding comes second, since a forgotten dependency makes every figure optimistic.
+    Unreached,
 }
 
-impl Finding {
-    /// The kind of its weakness, if that is known.
-    pub fn kind(&self) -> Option<&WeaknessKind> {
-        Some(&self.weakness.as_ref()?.kind)
-    }
-
-    fn rank(&self) -> Rank {
-        self.kind().map_or(Rank::Observed, WeaknessKind::rank)
-    }
-
-    /// `report` has the failures and the titles that the text names.
-    fn worded(mut self, report: &Report) -> Self {
-        if let Some(weakness) = &self.weakness {
-            self.text = weakness.statement(&self.path, report) + &weakness.advice(report);
+fn rank(finding: &Remark) -> Rank {
+    match &*finding.kind {
+        "down_until_repair" | "overload" | "undrained_maintenance" | "latent_failure" | "decisive_assumption" => {
+            Rank::BySeverity
         }
-        self
+        "looser_dependency" | "looser_rpo" | "unplaced_guests" => Rank::Estate,
+        "guessed_cause" => Rank::GuessedCause,
+        "missing_failback" => Rank::MissingFailback,
+        "guessed_entry" => Rank::GuessedEntry,
+        IMPLIED_LINKS => Rank::ImpliedLinks,
+        "unreached" => Rank::Unreached,
+        _ => Rank::Observed,
     }
 }
 
-impl WeaknessKind {
-    /// A finding on the scenario key `path`. `Report::add_finding` gives it its text.
+impl Remark {
+    /// Gives a finding its subject, and the path of the scenario key to change.
     #[doc(hidden)]
-    pub fn of(self, subject: Subject, path: String) -> Finding {
-        Finding { text: String::new(), path, line: None, weakness: Some(Weakness { kind: self, subject }) }
+    pub fn about(self, subject: Subject, key: String) -> Self {
+        Self { key, ..self }.with_all(subject)
     }
 }
 
 impl Report {
-    /// Gives a finding its text, and adds it. `line` is where the scenario states the key to change.
+    /// Adds a finding. `line` is where the scenario states the key to change.
     #[doc(hidden)]
-    pub fn add_finding(&mut self, finding: Finding, line: Option<usize>) {
-        let finding = Finding { line, ..finding.worded(self) };
-        self.findings.push(finding);
+    pub fn add_finding(&mut self, finding: Remark, line: Option<usize>) {
+        self.findings.push(Remark { line, ..finding });
     }
 
-    /// Puts the findings into the order that `Rank` describes. Findings of one rank keep their order.
-    ///
-    /// Also words them again, since those of the trials were added before the report had its titles.
+    /// Puts the findings into the order in which they are listed. Findings of one rank keep their order.
     #[doc(hidden)]
     pub fn rank_findings(&mut self) {
-        let mut all: Vec<Finding> = self.findings.iter().map(|finding| finding.clone().worded(self)).collect();
-        all.shared_sort_by_key(Finding::rank);
-
-        self.findings.clear();
-        for group in all.chunk_by(|a, b| a.rank() == b.rank()) {
+        let mut all = std::mem::take(&mut self.findings);
+        all.shared_sort_by_key(rank);
+        for group in all.chunk_by(|a, b| rank(a) == rank(b)) {
             let second = self.findings.len().min(1);
             for (index, finding) in group.iter().enumerate() {
-                let position = match finding.rank() {
+                let position = match rank(finding) {
                     Rank::Estate | Rank::MissingFailback | Rank::GuessedEntry => index,
                     Rank::GuessedCause | Rank::ImpliedLinks | Rank::Unreached => second + index,
                     Rank::Observed if index < PROMINENT => second + index,
@@ -80,4 +85,37 @@ impl Report {
             }
         }
     }
+}
+
+/// Words how many more a finding is about: ` and 2 other groups`. The text is empty if there are none.
+pub fn and_others(number: usize, noun: &str) -> String {
+    if number == 0 { String::new() } else { format!(" and {}", plural(number, noun)) }
+}
+
+/// A finding as the JSON has it: its key is named `path`, and it always has a `line`.
+#[derive(Serialize, Deserialize)]
+struct SavedFinding {
+    path: String,
+    line: Option<usize>,
+    #[serde(flatten)]
+    remark: Remark,
+}
+
+/// Writes [`Report::findings`].
+pub(crate) fn serialize<S: Serializer>(findings: &[Remark], to: S) -> Result<S::Ok, S::Error> {
+    let mut saved = Vec::new();
+    for finding in findings {
+        let remark = Remark { key: String::new(), line: None, ..finding.clone() };
+        saved.push(SavedFinding { path: finding.key.clone(), line: finding.line, remark });
+    }
+    saved.serialize(to)
+}
+
+/// Reads [`Report::findings`].
+pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<Remark>, D::Error> {
+    let mut findings = Vec::new();
+    for SavedFinding { path, line, remark } in Vec::deserialize(from)? {
+        findings.push(Remark { key: path, line, ..remark });
+    }
+    Ok(findings)
 }

@@ -2,7 +2,7 @@
 
 use super::ruling::{Objection, Part};
 use crate::objective::decision::Doubt;
-use crate::objective::note::Note;
+use crate::objective::remark::{Effect, Remark};
 use crate::{Held, Report, Row, Verdict};
 use hadr_core::ordering::CollectTree;
 use std::collections::BTreeSet;
@@ -20,7 +20,8 @@ pub fn object(report: &mut Report, guesses: &[Report]) -> Vec<Objection> {
         let others: Vec<&Verdict> = guesses.iter().filter_map(|guess| guess.objectives.get(number)).collect();
         let parts = changed_parts(verdict, &others);
         if parts.contains(&Part::Whole) {
-            verdict.set_notes(vec![Note::UncertainInputs]);
+            let text = "the verdict depends on uncertain inputs";
+            verdict.set_notes(vec![Remark::new("uncertain_inputs", Effect::Reason, text)]);
         }
         objections.extend(Objection::to_parts(number, &parts, Doubt::UncertainInputs));
     }

@@ -6,7 +6,6 @@ use super::missed_readings::MissedReadings;
 use super::stricter::{Miss, Stricter};
 use crate::goal::Goal;
 use hadr_core::sorted::SortedSet;
-use hadr_results::objective::note::Note;
 use hadr_results::objective::question::OpenQuestion;
 use hadr_results::objective::remark::Remark;
 use hadr_results::{Held, Verdict};
@@ -44,7 +43,7 @@ pub(super) struct Inquiry<'a> {
 pub(super) struct Found {
     pub guesses: Vec<Remark>,
     pub questions: Vec<OpenQuestion>,
-    pub notes: Vec<Note>,
+    pub notes: Vec<Remark>,
 }
 
 /// An objective that is met, or an annual one, which may turn out to be.

@@ -6,7 +6,7 @@ use super::readings::one_of_each_kind;
 use crate::failures::case::Case;
 use crate::failures::modes::Failure;
 use hadr_core::sorted::SortedMap;
-use hadr_results::objective::note::Excluded;
+use hadr_results::objective::excluded::Excluded;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
 use hadr_scenario::model::Accepted;

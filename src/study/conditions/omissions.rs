@@ -6,11 +6,14 @@ use crate::failures::case::Case;
 use crate::goal::Goal;
 use crate::search::refine::exceeds;
 use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::some_of;
 use hadr_core::sorted::SortedSet;
 use hadr_results::failure::overload::FULL;
-use hadr_results::objective::note::Note;
+use hadr_results::figure::amount::percent;
+use hadr_results::objective::note::NAMED;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::remark::{Effect, Remark};
 use hadr_scenario::model::Writers;
 use hadr_scenario::{Scenario, without_place};
 use hadr_sim::engine::TICK;
@@ -37,13 +40,14 @@ fn note_pools(pass: &mut Pass, evidence: &Evidence) {
     }
     let pools = pools_without_capacity(pass.goal, evidence);
     if !pools.is_empty() {
-        pass.found.notes.push(Note::PoolsWithoutCapacity { pools });
+        let text = format!("the load rises on {}, which has no `capacity_each`", some_of(&pools, NAMED));
+        pass.found.notes.push(Remark::new("pools_without_capacity", Effect::NotCovered, text).with("pools", pools));
     }
 }
 
 /// A failover group whose primary is overloaded without any failure, although its instances together have room. Its author
 /// probably means them to share the load. `seen` has the groups that earlier objectives have named.
-pub(super) fn only_primary(goal: &Goal, evidence: &Evidence, seen: &mut SortedSet<String>) -> Option<Note> {
+pub(super) fn only_primary(goal: &Goal, evidence: &Evidence, seen: &mut SortedSet<String>) -> Option<Remark> {
     if !goal.limits_recovery() && !goal.limits_load() {
         return None;
     }
@@ -56,7 +60,11 @@ pub(super) fn only_primary(goal: &Goal, evidence: &Evidence, seen: &mut SortedSe
         let utilization = evidence.normal.offered_peak(service as usize) / spec.capacity;
         let would_fit = utilization <= spec.instances.len() as f64;
         if has_one_server && utilization > FULL && would_fit && seen.insert(spec.base.clone()) {
-            return Some(Note::OnlyPrimaryServes { subject: spec.base.clone(), utilization });
+            let text = format!("only the primary of {} serves, at {} of its capacity", spec.base, percent(utilization));
+            let advice = "; if its instances share the load, state `failover.partitions`, or replace `failover` with \
+                          `min_available`";
+            let note = Remark::new("only_primary_serves", Effect::Reason, text).advise(advice);
+            return Some(note.with("subject", &spec.base).with("utilization", utilization));
         }
     }
     None

@@ -4,11 +4,13 @@
 //! conditions say why. Only a guess is a condition of a pass.
 
 use super::guesses::Guesses;
+use hadr_core::phrase::some_of;
 use hadr_core::sorted::SortedMap;
 use hadr_results::objective::answer::Answer;
-use hadr_results::objective::note::{Excluded, Note};
+use hadr_results::objective::excluded::Excluded;
+use hadr_results::objective::note::{NAMED, OUT_OF_SCOPE};
 use hadr_results::objective::question::OpenQuestion;
-use hadr_results::objective::remark::Remark;
+use hadr_results::objective::remark::{Effect, Remark};
 use hadr_results::{Held, Report};
 use hadr_scenario::edit::Line;
 use hadr_scenario::model::StandbyServes;
@@ -76,13 +78,24 @@ fn is_settled(candidate: &OpenQuestion, objective: &str, design: &Design) -> boo
 }
 
 /// Returns a note if the objective leaves something out by definition, rather than by a default that could be wrong.
-fn out_of_scope(candidate: &OpenQuestion, design: &Design) -> Option<Note> {
+fn out_of_scope(candidate: &OpenQuestion, design: &Design) -> Option<Remark> {
     let excludes = candidate.excludes?;
     if excludes == Excluded::FullService && is_degraded_by_profile(design) {
         return None;
     }
     let Remark { subjects, otherwise, .. } = candidate.facts.clone();
-    Some(Note::OutOfScope { excludes, subjects, otherwise: otherwise? })
+    let names = some_of(&subjects, NAMED);
+    let result = otherwise.as_ref()?.clause();
+    let text = match excludes {
+        Excluded::Features => format!("features; for {names}, {result}"),
+        Excluded::FullService => format!("degraded service; for full service, {result}"),
+        Excluded::CommonCause => format!("the stated `beta`; if all instances of {names} fail together, {result}"),
+        Excluded::OtherFeatures | Excluded::OnlySite | Excluded::OutsideHours => return None,
+    };
+    Some(
+        Remark { subjects, otherwise, ..Remark::new(OUT_OF_SCOPE, Effect::NotCovered, text) }
+            .with("excludes", excludes),
+    )
 }
 
 /// Whether users can get degraded service without the file saying so.

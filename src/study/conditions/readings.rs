@@ -3,7 +3,7 @@
 use super::challenge::{Challenge, Inquiry, Pass, Test};
 use crate::goal::{Goal, Reading};
 use hadr_core::ordering::SharedSort;
-use hadr_results::objective::note::Excluded;
+use hadr_results::objective::excluded::Excluded;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
 use hadr_scenario::model::Accepted;

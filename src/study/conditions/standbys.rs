@@ -6,8 +6,8 @@ use super::evidence::{Evidence, promotions};
 use hadr_core::lists::UniqueList;
 use hadr_core::phrase::some_of;
 use hadr_record::TrialRecord;
-use hadr_results::objective::note::Note;
 use hadr_results::objective::question::{NAMED, NAMED_IN_TOPIC, OpenQuestion};
+use hadr_results::objective::remark::{Effect, Remark};
 use hadr_scenario::model::{Readiness, Standby};
 use hadr_sim::system::{Service, System};
 
@@ -57,7 +57,7 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
             ..OpenQuestion::new("running_standby", names, key, Some(otherwise))
         });
     } else if goal.limits_recovery() && !consequences.worse.is_empty() {
-        pass.found.notes.push(Note::TakenAsRunning { services: names, key });
+        pass.found.notes.push(taken_as_running(&names, key));
     }
 }
 
@@ -98,4 +98,12 @@ impl Idle {
             None => record.peaks[self.service as usize] > 0.0,
         }
     }
+}
+
+/// Words that an RTO takes these standbys to be running, and would be met even if they had to start first.
+fn taken_as_running(services: &[String], key: String) -> Remark {
+    let text = format!("the standby {} is running, so its `start` is not counted", some_of(services, NAMED));
+    let note =
+        Remark::new("taken_as_running", Effect::Assumed, text).advise(&format!("; set `{key}` to `cold` or `hot`"));
+    Remark { key, ..note }.with("services", services)
 }

@@ -11,8 +11,9 @@ use crate::search::refine::exceeds;
 use hadr_core::seconds::WEEK;
 use hadr_core::sorted::SortedSet;
 use hadr_record::TrialRecord;
-use hadr_results::objective::note::Note;
+use hadr_results::objective::note::GuestsWithoutHost;
 use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::remark::Remark;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::Then;
 use hadr_sim::engine::{TICK, on_grid};
@@ -108,7 +109,7 @@ fn offered_utilization(pool: Service, state: &Trial) -> f64 {
 
 /// The covered failure that leaves the most guests without a host. `seen` has the names of the failures that earlier
 /// objectives cover, so that none is simulated or reported twice.
-pub(super) fn guests(goal: &Goal, evidence: &Evidence, seen: &mut SortedSet<String>) -> Option<Note> {
+pub(super) fn guests(goal: &Goal, evidence: &Evidence, seen: &mut SortedSet<String>) -> Option<Remark> {
     let system = evidence.system();
     if system.hosts.is_empty() || goal.limits_data_loss() || goal.limits_loss_frequency() {
         return None;
@@ -133,7 +134,7 @@ pub(super) fn guests(goal: &Goal, evidence: &Evidence, seen: &mut SortedSet<Stri
         let count: usize = guests.iter().map(|(_, stranded, _)| stranded).sum();
         if count > most {
             most = count;
-            note = Some(Note::GuestsWithoutHost { when: case.disruption.label(), guests });
+            note = Some(GuestsWithoutHost { when: case.disruption.label(), guests }.remark());
         }
     }
     note

@@ -1,13 +1,19 @@
 //! The finding on the outages of normal operation, which the figures of the failures leave out.
 
 use hadr_core::event::Subject;
+use hadr_core::numerals::with_unit;
+use hadr_core::phrase::plural;
 use hadr_core::seconds::WEEK;
 use hadr_core::sorted::SortedSet;
 use hadr_record::TrialRecord;
 use hadr_record::baseline::{Affected, Baseline};
-use hadr_results::Finding;
-use hadr_results::report::weakness::{Lack, WeaknessKind};
+use hadr_results::failure::failure_name::at_time;
+use hadr_results::figure::amount::time;
+use hadr_results::objective::remark::{Effect, Remark};
+use hadr_results::report::finding::OUTAGE_WITHOUT_FAILURE;
+use hadr_results::report::names::Names;
 use hadr_sim::system::System;
+use serde::Serialize;
 use std::ops::Range;
 
 /// Any outage in which users are down is more severe than one in which they are degraded or lack a feature.
@@ -25,8 +31,17 @@ struct Outage {
     per_week: usize,
 }
 
+/// What the users in an outage do not get.
+#[derive(Serialize)]
+#[serde(tag = "kind", rename_all = "snake_case")]
+enum Lack {
+    Service { users: f64, unit: String },
+    FullService { users: f64, unit: String },
+    Feature { feature: String },
+}
+
 /// The longest outage in which users are down or, without one, in which they lack anything else.
-pub(crate) fn finding(baseline: &Baseline, system: &System) -> Option<Finding> {
+pub(crate) fn finding(baseline: &Baseline, system: &System, names: &Names) -> Option<Remark> {
     let record = &baseline.record;
     let mut groups = SortedSet::new();
     let mut worst = None;
@@ -47,14 +62,34 @@ pub(crate) fn finding(baseline: &Baseline, system: &System) -> Option<Finding> {
 
     let Outage { group, affected, period, per_week } = worst?;
     let spec = &system.user_groups[group];
-    let kind = WeaknessKind::OutageWithoutFailure {
-        lacks: lack(group, affected, &period, record, system),
-        at: period.start % WEEK,
-        duration: period.end - period.start,
-        per_week,
-        other_groups: groups.len() - 1,
+    let lacks = lack(group, affected, &period, record, system);
+    let at = period.start % WEEK;
+    let duration = period.end - period.start;
+    let other_groups = groups.len() - 1;
+
+    let name = names.titled(&spec.name);
+    let what = match &lacks {
+        Lack::Service { users, unit } => format!("{} ({name}) down", with_unit(*users, unit)),
+        Lack::FullService { users, unit } => format!("{} ({name}) degraded", with_unit(*users, unit)),
+        Lack::Feature { feature } => format!("{feature} ({name}) unavailable"),
     };
-    Some(kind.of(Subject::users(&spec.name), format!("users.{}", spec.name)))
+    let how_long = if duration.is_finite() {
+        format!("{}, {} a week", at_time(&format!("for {}", time(duration)), at), plural(per_week, "outage"))
+    } else {
+        "with no recovery".into()
+    };
+    let mut text = format!("without any failure: {what} {how_long}");
+    if other_groups > 0 {
+        text += &format!("; also {}", plural(other_groups, "other group"));
+    }
+    let finding = Remark::new(OUTAGE_WITHOUT_FAILURE, Effect::Doubt, text)
+        .about(Subject::users(&spec.name), format!("users.{}", spec.name))
+        .with("lacks", lacks)
+        .with("at", at)
+        .with("duration", duration)
+        .with("per_week", per_week)
+        .with("other_groups", other_groups);
+    Some(finding)
 }
 
 /// What a user group goes without in the `period` of an outage.

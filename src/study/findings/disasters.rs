@@ -2,7 +2,8 @@
 
 use super::site_losses;
 use crate::goal::Goal;
-use hadr_results::objective::note::Note;
+use hadr_results::objective::note::DISKS_COME_BACK;
+use hadr_results::objective::remark::{Effect, Remark};
 use hadr_results::{Held, Kind, Report, Verdict};
 use hadr_scenario::Scenario;
 use hadr_sim::Exposure;
@@ -15,27 +16,18 @@ pub(crate) fn assess(scenario: &Scenario, system: &System, goals: &[Goal], repor
     disasters.retain(|disaster| !report.repeated.is_follower(&disaster.site));
     report.disasters = disasters;
     for (number, goal) in goals.iter().enumerate() {
-        if let Some(notes) = notes_with_exposure(goal, &report.objectives[number], &exposure, report) {
-            report.objectives[number].set_notes(notes);
+        if let Some(note) = disks_come_back(goal, &report.objectives[number], &exposure, report) {
+            report.objectives[number].add_note(note);
         }
     }
 }
 
-/// The notes of a verdict, with one on the worst destruction. None if there is nothing to add.
-fn notes_with_exposure(goal: &Goal, verdict: &Verdict, exposure: &Exposure, report: &Report) -> Option<Vec<Note>> {
-    let notes = &verdict.notes;
-    let is_met = verdict.verdict == Held::Met;
-    let note = match goal.worst_destruction(exposure) {
-        // The objective is met, but the destruction of a site would break it.
-        Some(destruction) if is_met => {
-            let worst = report.losses.iter().find(|loss| Some(&loss.name) == verdict.when.as_ref());
-            let covers_destruction = worst.is_some_and(|loss| loss.classes.contains(&Kind::Disaster));
-            if covers_destruction { Note::Exposed(destruction) } else { Note::DisksComeBack(destruction) }
-        }
-        // The one note of an untested objective says why it is untested.
-        Some(destruction) if verdict.verdict == Held::Untested && notes.len() == 1 => Note::Exposed(destruction),
-        None if is_met => goal.destruction_outside_pairs(exposure)?,
-        _ => return None,
-    };
-    Some([notes.as_slice(), &[note]].concat())
+/// Finds the worst destruction that would break an RPO which is met, and whose worst case destroys nothing.
+fn disks_come_back(goal: &Goal, verdict: &Verdict, exposure: &Exposure, report: &Report) -> Option<Remark> {
+    let worst = report.losses.iter().find(|loss| Some(&loss.name) == verdict.when.as_ref());
+    if verdict.verdict != Held::Met || worst.is_some_and(|loss| loss.classes.contains(&Kind::Disaster)) {
+        return None;
+    }
+    let destruction = goal.worst_destruction(exposure)?;
+    Some(Remark::new(DISKS_COME_BACK, Effect::NotCovered, destruction.text()).with_all(destruction))
 }

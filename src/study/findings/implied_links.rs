@@ -3,8 +3,10 @@
 use hadr_core::event::Subject;
 use hadr_core::seconds::YEAR;
 use hadr_core::sorted::SortedMap;
+use hadr_results::figure::amount::{percent, time};
 use hadr_results::figure::cut_set::CauseKind;
-use hadr_results::report::weakness::WeaknessKind;
+use hadr_results::objective::remark::{Effect, Remark};
+use hadr_results::report::finding::IMPLIED_LINKS;
 use hadr_results::{Metric, Report, Row};
 use hadr_scenario::Design;
 
@@ -52,11 +54,22 @@ pub(crate) fn add_finding(report: &mut Report, design: &Design) {
     let worst = by_users.into_iter().max_by(|(_, a), (_, b)| a.unavailability.total_cmp(&b.unavailability));
     let Some((users, LinkDowntime { link, unavailability })) = worst else { return };
 
-    let kind =
-        WeaknessKind::ImpliedLinks { link, downtime: unavailability * YEAR, share: unavailability / totals[users] };
-    let weakness = kind.of(Subject::users(users), "links".into());
+    let downtime = unavailability * YEAR;
+    let share = unavailability / totals[users];
+    let text = format!(
+        "assumed links, such as {link}, cause {} of the downtime of {}, or {} a year",
+        percent(share),
+        report.titled(users),
+        time(downtime)
+    );
+    let finding = Remark::new(IMPLIED_LINKS, Effect::Caveat, text)
+        .advise("; state the real ones under `links`")
+        .about(Subject::users(users), "links".into())
+        .with("link", link)
+        .with("downtime", downtime)
+        .with("share", share);
     let line = design.line("links").or(design.line("places"));
-    report.add_finding(weakness, line);
+    report.add_finding(finding, line);
 }
 
 /// The first link in the cut set of a row that the scenario does not state.

@@ -2,13 +2,18 @@
 
 use crate::goal::saturation_of;
 use hadr_core::event::Subject;
+use hadr_core::phrase::some_of;
 use hadr_results::Assumption;
-use hadr_results::Finding;
-use hadr_results::figure::amount::data_rate;
-use hadr_results::report::weakness::WeaknessKind;
+use hadr_results::figure::amount::{data_rate, time};
+use hadr_results::objective::remark::{Effect, Remark};
+use hadr_results::report::finding::and_others;
+use hadr_results::report::names::Names;
 use hadr_scenario::{Scenario, without_place};
-use hadr_sim::LinkUse;
-use hadr_sim::system::{Service, System};
+use hadr_sim::system::System;
+use hadr_sim::{Direction, LinkUse};
+
+/// A finding names at most so many lagging services.
+const NAMED: usize = 3;
 
 /// Lists how each `write_rate` is read. One that is listed as a guess stays so.
 pub(crate) fn assume_peak_writes(scenario: &Scenario, assumed: &mut Vec<Assumption>) {
@@ -25,29 +30,51 @@ pub(crate) fn assume_peak_writes(scenario: &Scenario, assumed: &mut Vec<Assumpti
     }
 }
 
-pub(crate) fn findings(links: &LinkUse, system: &System) -> Vec<Finding> {
-    let name = |&service: &Service| system.service(service).name.clone();
+pub(crate) fn findings(links: &LinkUse, system: &System, names: &Names) -> Vec<Remark> {
     let mut all = Vec::new();
     for direction in &links.directions {
-        let Some((first, others)) = direction.lagging.split_first() else { continue };
-        let saturation = saturation_of(direction, system);
-        let path = format!("links.{}.bandwidth", saturation.link);
-        let kind = WeaknessKind::SaturatedLink { saturation, others: others.iter().map(name).collect() };
-        all.push(kind.of(Subject::service(&name(first)), path));
+        all.extend(saturated_link(direction, system, names));
     }
-    // In reverse, so that the first one wins a tie.
-    let slowest = links.partial_backups.iter().rev().max_by(|a, b| a.full_copy.total_cmp(&b.full_copy));
-    if let Some(slowest) = slowest {
-        let spec = system.service(slowest.service);
-        let data = spec.data.as_ref().expect("a service with backups has data");
-        let kind = WeaknessKind::PartialBackup {
-            backup: data.sources[slowest.source].name.clone(),
-            duration: slowest.duration,
-            link: system.link(slowest.link).name.clone(),
-            full_copy: slowest.full_copy,
-            other_backups: links.partial_backups.len() - 1,
-        };
-        all.push(kind.of(Subject::service(&spec.name), format!("services.{}.backups", spec.base)));
-    }
+    all.extend(partial_backup(links, system, names));
     all
+}
+
+/// Finds the services whose lag grows without bound in one direction of a link.
+fn saturated_link(direction: &Direction, system: &System, names: &Names) -> Option<Remark> {
+    let services = Vec::from_iter(direction.lagging.iter().map(|&service| system.service(service).name.clone()));
+    let (first, others) = services.split_first()?;
+    let saturation = saturation_of(direction, system);
+    let lagging = some_of(names.all_titled(&services), NAMED);
+    let text = format!("the replication lag of {lagging} grows without bound: {saturation}");
+    let finding = Remark::of(&saturation, Effect::Doubt, text)
+        .advise("; raise `bandwidth`")
+        .about(Subject::service(first), format!("links.{}.bandwidth", saturation.link))
+        .with("others", others);
+    Some(finding)
+}
+
+/// Finds the slowest of the backups in whose `duration` their link cannot carry all data.
+fn partial_backup(links: &LinkUse, system: &System, names: &Names) -> Option<Remark> {
+    // In reverse, so that the first one wins a tie.
+    let slowest = links.partial_backups.iter().rev().max_by(|a, b| a.full_copy.total_cmp(&b.full_copy))?;
+    let spec = system.service(slowest.service);
+    let backup = &spec.data.as_ref().expect("a service with backups has data").sources[slowest.source].name;
+    let link = &system.link(slowest.link).name;
+    let other_backups = links.partial_backups.len() - 1;
+    let text = format!(
+        "{backup} of {}{}: assumed to be incremental, since a full copy over {link} takes {}, not {}",
+        names.titled(&spec.name),
+        and_others(other_backups, "other backup"),
+        time(slowest.full_copy),
+        time(slowest.duration)
+    );
+    let finding = Remark::new("partial_backup", Effect::Doubt, text)
+        .advise("; if it is a full backup, raise its `duration`")
+        .about(Subject::service(&spec.name), format!("services.{}.backups", spec.base))
+        .with("backup", backup)
+        .with("duration", slowest.duration)
+        .with("link", link)
+        .with("full_copy", slowest.full_copy)
+        .with("other_backups", other_backups);
+    Some(finding)
 }

@@ -2,27 +2,35 @@
 
 use hadr_core::event::Subject;
 use hadr_record::Outcome;
-use hadr_results::Finding;
-use hadr_results::report::weakness::WeaknessKind;
+use hadr_results::objective::remark::{Effect, Remark};
+use hadr_results::report::names::Names;
 use hadr_sim::system::System;
 
 /// For each service, the first failure with such a restore.
-pub(super) fn findings(outcomes: &[Outcome], system: &System) -> Vec<Finding> {
-    let mut all: Vec<Finding> = Vec::new();
+pub(super) fn findings(outcomes: &[Outcome], system: &System, names: &Names) -> Vec<Remark> {
+    let mut all: Vec<Remark> = Vec::new();
     for outcome in outcomes {
         for lost in &outcome.history.restores.lost_bases {
             let spec = system.service(lost.service);
             let path = format!("services.{}.backups", spec.base);
-            if all.iter().any(|known| known.path == path) {
+            if all.iter().any(|known| known.key == path) {
                 continue;
             }
             let sources = &spec.data.as_ref().expect("a service with backups has data").sources;
-            let kind = WeaknessKind::LostBase {
-                when: outcome.disruption.name.clone(),
-                backup: sources[lost.source].name.clone(),
-                base: sources[lost.base].name.clone(),
-            };
-            all.push(kind.of(Subject::service(&spec.name), path));
+            let (backup, base) = (&sources[lost.source].name, &sources[lost.base].name);
+            let when = &outcome.disruption.name;
+            let text = format!(
+                "{}: {} is restored from {backup} although {base} is lost, which assumes a full backup",
+                names.equal_failures(when),
+                names.titled(&spec.name)
+            );
+            let finding = Remark::new("lost_base", Effect::Doubt, text)
+                .advise(&format!("; if it holds only logs, replace it with `logs_every` on {base}"))
+                .about(Subject::service(&spec.name), path)
+                .with("when", when)
+                .with("backup", backup)
+                .with("base", base);
+            all.push(finding);
         }
     }
     all

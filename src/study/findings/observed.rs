@@ -5,10 +5,12 @@ use crate::failures::script::assumed_repair;
 use hadr_core::event::{EventKind, Subject, SubjectKind, TimelineEvent};
 use hadr_core::sorted::SortedSet;
 use hadr_record::{Outcome, TrialRecord};
-use hadr_results::Finding;
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::FULL;
-use hadr_results::report::weakness::WeaknessKind;
+use hadr_results::figure::amount::{percent, time};
+use hadr_results::objective::remark::{Effect, Remark};
+use hadr_results::report::finding::and_others;
+use hadr_results::report::names::Names;
 use hadr_results::{ALWAYS, Kind, Loss, Report};
 use hadr_scenario::model::Locality;
 use hadr_scenario::{Design, Scenario};
@@ -22,27 +24,33 @@ pub(crate) fn collect(
     outcomes: &[Outcome],
     scenario: &Scenario,
     system: &System,
-) -> Vec<Finding> {
-    let mut all = crash_loops(normal, outcomes, system);
-    all.extend(super::lost_bases::findings(outcomes, system));
+    names: &Names,
+) -> Vec<Remark> {
+    let mut all = crash_loops(normal, outcomes, system, names);
+    all.extend(super::lost_bases::findings(outcomes, system, names));
     for Outcome { disruption, history, .. } in outcomes.iter().filter(|outcome| outcome.disruption.is_scripted()) {
         for logged in &history.no_effects {
-            let kind = WeaknessKind::NoEffect { when: disruption.name.clone(), event: logged.event.clone() };
-            all.push(
-                kind.of(Subject::new(SubjectKind::Incident, &disruption.name), format!("incidents.{}", disruption.of)),
-            );
+            all.push(no_effect(disruption, &logged.event, names));
         }
-        all.extend(assumed_duration(disruption, scenario, system));
+        all.extend(assumed_duration(disruption, scenario, system, names));
     }
-    all.extend(outcomes.iter().find_map(|outcome| stretched_cluster(outcome, scenario, system)));
+    all.extend(outcomes.iter().find_map(|outcome| stretched_cluster(outcome, scenario, system, names)));
     if !scenario.runbooks.is_empty() {
-        all.extend(failed_steps(outcomes, system));
+        all.extend(failed_steps(outcomes, system, names));
     }
     all
 }
 
+/// Makes the finding on an action of a scripted incident that has no effect.
+fn no_effect(incident: &Loss, event: &TimelineEvent, names: &Names) -> Remark {
+    Remark::new("no_effect", Effect::Doubt, format!("{}: {}", incident.name, names.titled(&event.to_string())))
+        .about(Subject::new(SubjectKind::Incident, &incident.name), format!("incidents.{}", incident.of))
+        .with("when", &incident.name)
+        .with("event", event)
+}
+
 /// For each service, the first failure that puts it into a crash loop, unless `normal` operation does.
-fn crash_loops(normal: &TrialRecord, outcomes: &[Outcome], system: &System) -> Vec<Finding> {
+fn crash_loops(normal: &TrialRecord, outcomes: &[Outcome], system: &System, names: &Names) -> Vec<Remark> {
     let mut seen = SortedSet::new();
     let mut all = Vec::new();
     let failures = outcomes.iter().map(|outcome| (&*outcome.disruption.name, &outcome.history));
@@ -50,7 +58,7 @@ fn crash_loops(normal: &TrialRecord, outcomes: &[Outcome], system: &System) -> V
         for &service in &history.crash_loops {
             if !seen.contains(&service) {
                 seen.insert(service);
-                all.push(crash_loop(service, Some(when.into()), system));
+                all.push(crash_loop(service, Some(when), system, names));
             }
         }
     }
@@ -58,48 +66,78 @@ fn crash_loops(normal: &TrialRecord, outcomes: &[Outcome], system: &System) -> V
 }
 
 /// The pools whose retries alone exceed their capacity at the peak of `normal` operation.
-pub(crate) fn lasting_collapses(normal: &TrialRecord, system: &System) -> Vec<Finding> {
+pub(crate) fn lasting_collapses(normal: &TrialRecord, system: &System, names: &Names) -> Vec<Remark> {
     let mut all = Vec::new();
     for pool in &system.graph.collapsing {
         let spec = system.service(pool.0);
         let utilization = normal.peaks[pool.0 as usize] * f64::from(1 + spec.retries) / spec.capacity;
         if spec.retries > 0 && utilization > FULL {
-            let key = format!("services.{}.collapses", spec.name);
-            all.push(WeaknessKind::LastingCollapse { utilization }.of(Subject::service(&spec.name), key));
+            let text = format!(
+                "no repair ends a collapse of {}, since retries keep it at {} with all servers up, and the annual \
+                 figures assume that nobody intervenes",
+                names.titled(&spec.name),
+                percent(utilization)
+            );
+            let finding = Remark::new("lasting_collapse", Effect::Doubt, text)
+                .advise("; shed load, retry less, or add capacity")
+                .about(Subject::service(&spec.name), format!("services.{}.collapses", spec.name))
+                .with("utilization", utilization);
+            all.push(finding);
         }
     }
     all
 }
 
 /// Adds the crash loops that the annual estimate has met, unless a listed failure has them too.
-pub(crate) fn add_crash_loops(services: &SortedSet<Service>, system: &System, report: &mut Report) {
-    for weakness in services.iter().map(|&service| crash_loop(service, None, system)) {
-        if report.findings.iter().all(|known| known.path != weakness.path) {
-            report.add_finding(weakness, None);
+pub(crate) fn add_crash_loops(
+    services: &SortedSet<Service>,
+    scenario: &Scenario,
+    system: &System,
+    report: &mut Report,
+) {
+    for &service in services {
+        let finding = crash_loop(service, None, system, &Names::new(report, scenario));
+        if report.findings.iter().all(|known| known.key != finding.key) {
+            report.add_finding(finding, None);
         }
     }
 }
 
-fn crash_loop(service: Service, when: Option<String>, system: &System) -> Finding {
+/// Makes the finding on a crash loop. Without `when`, only the annual estimate has met it.
+fn crash_loop(service: Service, when: Option<&str>, system: &System, names: &Names) -> Remark {
     let name = &system.service(service).name;
-    WeaknessKind::CrashLoop { when }.of(Subject::service(name), format!("services.{name}.overload"))
+    let text = format!(
+        "{}: {} is in a crash loop, as each instance that returns is overloaded again",
+        when.map_or("in the annual estimate".into(), |when| names.equal_failures(when)),
+        names.titled(name)
+    );
+    Remark::new("crash_loop", Effect::Doubt, text)
+        .advise("; add capacity, or set `overload: refuse`")
+        .about(Subject::service(name), format!("services.{name}.overload"))
+        .with("when", when)
 }
 
 /// The first guest that an incident fails without saying for how long.
-fn assumed_duration(incident: &Loss, scenario: &Scenario, system: &System) -> Option<Finding> {
+fn assumed_duration(incident: &Loss, scenario: &Scenario, system: &System, names: &Names) -> Option<Remark> {
     for event in scenario.incidents[&incident.of].iter().filter(|event| event.lasts.is_none()) {
-        let names = event.crash.iter().chain(&event.kill);
-        for guest in names.flat_map(|name| system.named(name)) {
+        for guest in event.crash.iter().chain(&event.kill).flat_map(|name| system.named(name)) {
             let Some(repair) = assumed_repair(guest, scenario, system) else { continue };
-            let kind = WeaknessKind::AssumedRepair { when: incident.name.clone(), duration: repair.mean() };
-            return Some(kind.of(system.instance_subject(guest), SERVER_MTTR.into()));
+            let subject = system.instance_subject(guest);
+            let name = names.titled(&subject.name);
+            let text = format!("{}: {name} is assumed to be down for {}", incident.name, time(repair.mean()));
+            let finding = Remark::new("assumed_repair", Effect::Doubt, text)
+                .advise("; state `for` or `restart`")
+                .about(subject, SERVER_MTTR.into())
+                .with("when", &incident.name)
+                .with("duration", repair.mean());
+            return Some(finding);
         }
     }
     None
 }
 
 /// The guests that restart in another site after a site failure, although the scenario does not say that they can.
-fn stretched_cluster(outcome: &Outcome, scenario: &Scenario, system: &System) -> Option<Finding> {
+fn stretched_cluster(outcome: &Outcome, scenario: &Scenario, system: &System, names: &Names) -> Option<Remark> {
     let Outcome { disruption, history, .. } = outcome;
     if disruption.kind != Kind::Site && !disruption.classes.contains(&Kind::Site) {
         return None;
@@ -114,12 +152,25 @@ fn stretched_cluster(outcome: &Outcome, scenario: &Scenario, system: &System) ->
     services.retain(|name| scenario.services[name].is_stretched(scenario) && !is_restored(name));
 
     let (first, others) = services.split_first()?;
-    let kind = WeaknessKind::StretchedCluster { when: disruption.name.clone(), others: others.to_vec() };
-    Some(kind.of(Subject::service(first), format!("services.{first}.placement.within")))
+    let further = match others {
+        [only] => format!(" and {}", names.titled(only)),
+        _ => and_others(others.len(), "other service"),
+    };
+    let text = format!(
+        "{}: instances of {}{further} restart in another site, which assumes a stretched cluster",
+        names.equal_failures(&disruption.name),
+        names.titled(first)
+    );
+    let finding = Remark::new("stretched_cluster", Effect::Doubt, text)
+        .advise("; if they cannot, set `placement.within: site`")
+        .about(Subject::service(first), format!("services.{first}.placement.within"))
+        .with("when", &disruption.name)
+        .with("others", others);
+    Some(finding)
 }
 
 /// Each runbook step that fails harmfully, with the single failures after which it does.
-fn failed_steps(outcomes: &[Outcome], system: &System) -> Vec<Finding> {
+fn failed_steps(outcomes: &[Outcome], system: &System, names: &Names) -> Vec<Remark> {
     let mut steps: Vec<(&TimelineEvent, Vec<&Loss>)> = Vec::new();
     for Outcome { disruption, history, .. } in outcomes {
         if disruption.is_scripted() || disruption.is_sequence() {
@@ -133,16 +184,26 @@ fn failed_steps(outcomes: &[Outcome], system: &System) -> Vec<Finding> {
         }
     }
 
-    steps.into_iter().map(|(event, failures)| failed_step(event, &failures)).collect()
+    steps.into_iter().map(|(event, failures)| failed_step(event, &failures, names)).collect()
 }
 
 /// The finding on one step. It names the first of the `failures`, and counts the others without their times of the
 /// week.
-fn failed_step(event: &TimelineEvent, failures: &[&Loss]) -> Finding {
-    let when = failures[0].name.clone();
+fn failed_step(event: &TimelineEvent, failures: &[&Loss], names: &Names) -> Remark {
+    let when = &failures[0].name;
     let distinct: SortedSet<&str> = failures.iter().map(|failure| FailureName(&failure.name).usual()).collect();
-    let kind = WeaknessKind::FailedStep { when, other_failures: distinct.len() - 1, event: event.clone() };
-    kind.of(event.subject.clone(), "runbooks".into())
+    let other_failures = distinct.len() - 1;
+    let text = format!(
+        "{}{}: {}",
+        names.equal_failures(when),
+        and_others(other_failures, "other failure"),
+        names.titled(&event.to_string())
+    );
+    Remark::new("failed_step", Effect::Doubt, text)
+        .about(event.subject.clone(), "runbooks".into())
+        .with("when", when)
+        .with("other_failures", other_failures)
+        .with("event", event)
 }
 
 /// After a single failure, a step without effect is routine, unless it fails while users lack full service, or
@@ -180,9 +241,9 @@ fn lacks_full_service(record: &TrialRecord, at: f64) -> bool {
 /// Gives each finding of the trials its line. If its key is assumed, marks that assumption as decisive instead.
 pub(crate) fn add_lines(report: &mut Report, design: &Design) {
     for finding in &mut report.findings {
-        match report.assumed.iter_mut().find(|assumption| assumption.path == finding.path) {
+        match report.assumed.iter_mut().find(|assumption| assumption.path == finding.key) {
             Some(assumption) => assumption.decides = true,
-            None => finding.line = design.line(&finding.path),
+            None => finding.line = design.line(&finding.key),
         }
     }
 }

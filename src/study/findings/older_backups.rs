@@ -6,15 +6,18 @@ use crate::failures::schedules;
 use crate::goal::Goal;
 use crate::search::backup_ages;
 use crate::trial::failure_study::{Detail, FailureStudy};
+use hadr_core::phrase::some_of;
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::{Act, Key, Outcome, TrialRecord};
 use hadr_results::figure::amount::time;
-use hadr_results::objective::note::Note;
+use hadr_results::objective::note::NAMED;
 use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::remark::{Effect, Remark, RemarkData};
 use hadr_results::{Held, Metric, Report, Row};
 use hadr_sim::engine::RandomSource;
 use hadr_sim::system::{Service, System, Trigger};
 use hadr_sim::{OlderRestore, SchedulePhase, Trial};
+use serde::{Deserialize, Serialize};
 use std::cell::LazyCell;
 
 /// The kind of the open question on the ages of backups.
@@ -22,6 +25,39 @@ const BACKUP_AGES: &str = "backup_ages";
 
 /// A verdict that is far from its limit has few random trials, but the newest copies can bring it close.
 const MIN_TRIALS: u32 = 200;
+
+/// An RTO is met only because the service `subject` is restored from `source`, even if the copy `newer` loses less data.
+/// With that one, the recovery would take `delay` longer, if the `others` take their newer copies too.
+#[derive(Serialize, Deserialize)]
+struct OlderBackup {
+    subject: String,
+    source: String,
+    newer: String,
+    delay: f64,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    others: Vec<String>,
+}
+
+impl RemarkData for OlderBackup {
+    const KIND: &'static str = "older_backup";
+}
+
+impl OlderBackup {
+    fn text(&self) -> String {
+        let Self { subject, source, newer, others, .. } = self;
+        let delay = time(self.delay);
+        if others.is_empty() {
+            return format!(
+                "it is met only if {subject} takes its data from {source}, even when {newer} is newer: restoring the \
+                 newer one takes {delay} longer"
+            );
+        }
+        let all = some_of(std::iter::once(subject).chain(others), NAMED);
+        format!(
+            "it is met only if some of {all} are restored from older copies: restoring all the newest takes {delay} longer"
+        )
+    }
+}
 
 /// `outcomes` are those of `study.cases`, and the report has their rows.
 pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut Report) {
@@ -105,10 +141,9 @@ fn add_notes(
         });
         let recovery = goal.measure(with_newest, system);
         let delay = recovery - goal.measure(record, system);
-        let is_noted =
-            notes.iter().any(|note| matches!(note, Note::OlderBackup { delay: noted, .. } if *noted >= delay));
+        let is_noted = notes.iter().filter_map(Remark::read).any(|noted: OlderBackup| noted.delay >= delay);
         if delay > 0.0 && !is_noted && (recovery > goal.limit() || is_missed_at_random(number)) {
-            notes.retain(|note| !matches!(note, Note::OlderBackup { .. }));
+            notes.retain(|note| note.kind != OlderBackup::KIND);
             notes.extend(note(goal, &record.restores.older, delay, system));
             report.objectives[number].set_notes(notes);
         }
@@ -153,19 +188,20 @@ fn missed_with_newest(study: &FailureStudy, case: &Case, outcome: &Outcome) -> S
 
 /// Names the restore that saves the most time, among those of the objective's own services if there are any. `delay` is
 /// how much later the simulated recovery ends with the newest copies.
-fn note(goal: &Goal, restores: &[OlderRestore], delay: f64, system: &System) -> Option<Note> {
+fn note(goal: &Goal, restores: &[OlderRestore], delay: f64, system: &System) -> Option<Remark> {
     let is_own = |older: &OlderRestore| goal.watches().contains(&older.service);
     let older = restores.iter().max_by(|a, b| is_own(a).cmp(&is_own(b)).then(a.delay.total_cmp(&b.delay)))?;
     let others =
         SortedSet::from_iter(restores.iter().map(|other| other.service).filter(|&other| other != older.service));
-    Some(Note::OlderBackup {
+    let data = OlderBackup {
         others: others.into_iter().map(|other| system.service(other).name.clone()).collect(),
         subject: system.service(older.service).name.clone(),
         source: older.source.clone(),
         newer: older.newer.clone(),
         // A recovery that outlasts its trial has only the operator's estimate.
         delay: if delay.is_finite() { delay } else { older.delay },
-    })
+    };
+    Some(Remark::of(&data, Effect::Condition, data.text()))
 }
 
 /// Adds the choice to the steps of the failure `when`. A service that keeps what its storage has brought back is not

@@ -2,18 +2,33 @@
 
 use crate::goal::Goal;
 use hadr_core::event::{EventKind, Subject};
+use hadr_core::phrase::{plural, some_of};
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::Outcome;
-use hadr_results::Finding;
+use hadr_results::figure::amount::time;
+use hadr_results::objective::note::NAMED_SERVICES;
 use hadr_results::objective::reason::ObstacleKind;
-use hadr_results::report::weakness::WeaknessKind;
+use hadr_results::objective::remark::{Effect, Remark};
+use hadr_results::report::names::Names;
 use hadr_sim::system::{Place, Service, System};
 
 /// The objectives of one kind that name each service.
 type GoalsByService<'a> = SortedMap<Service, Vec<&'a Goal<'a>>>;
 
+/// The words and JSON names of the finding on one kind of limit.
+struct Limit {
+    kind: &'static str,
+    word: &'static str,
+    /// This member of the finding has the limit of its subject, and `needed` that of the dependency.
+    own: &'static str,
+    needed: &'static str,
+}
+
+const RTO: Limit = Limit { kind: "looser_dependency", word: "RTO", own: "rto", needed: "needed_rto" };
+const RPO: Limit = Limit { kind: "looser_rpo", word: "RPO", own: "rpo", needed: "needed_rpo" };
+
 /// Each service that needs one with a looser RTO, directly or through others, and then likewise for RPOs.
-pub(crate) fn looser_dependencies(goals: &[Goal], system: &System) -> Vec<Finding> {
+pub(crate) fn looser_dependencies(goals: &[Goal], system: &System, names: &Names) -> Vec<Remark> {
     let mut rtos = GoalsByService::new();
     let mut rpos = GoalsByService::new();
     for goal in goals {
@@ -25,20 +40,31 @@ pub(crate) fn looser_dependencies(goals: &[Goal], system: &System) -> Vec<Findin
             }
         }
     }
-    let of_rto = |rto, needs, needed_rto| WeaknessKind::LooserDependency { rto, needs, needed_rto };
-    let of_rpo = |rpo, needs, needed_rpo| WeaknessKind::LooserRpo { rpo, needs, needed_rpo };
-    [loosest(&rtos, of_rto, system), loosest(&rpos, of_rpo, system)].concat()
+    [loosest(&rtos, &RTO, system, names), loosest(&rpos, &RPO, system, names)].concat()
 }
 
-/// Names only the loosest dependency of each service. `kind` takes the limit, that dependency, and its limit.
-fn loosest(goals: &GoalsByService, kind: fn(f64, String, f64) -> WeaknessKind, system: &System) -> Vec<Finding> {
+/// Names only the loosest dependency of each service.
+fn loosest(goals: &GoalsByService, of: &Limit, system: &System, names: &Names) -> Vec<Remark> {
     let mut findings = Vec::new();
     for &service in goals.keys() {
         let largest = conflicts(service, goals, system).into_iter().max_by(|a, b| a.gap().total_cmp(&b.gap()));
         let Some(Conflict { limit, needed, needed_limit }) = largest else { continue };
         let spec = system.service(service);
-        let kind = kind(limit, system.service(needed).name.clone(), needed_limit);
-        findings.push(kind.of(Subject::service(&spec.name), format!("services.{}.needs", spec.base)));
+        let needs = &system.service(needed).name;
+        let text = format!(
+            "{} has an {word} of {}, but needs {}, whose {word} is {}",
+            names.titled(&spec.name),
+            time(limit),
+            names.titled(needs),
+            time(needed_limit),
+            word = of.word
+        );
+        let finding = Remark::new(of.kind, Effect::Finding, text)
+            .about(Subject::service(&spec.name), format!("services.{}.needs", spec.base))
+            .with(of.own, limit)
+            .with("needs", needs)
+            .with(of.needed, needed_limit);
+        findings.push(finding);
     }
     findings
 }
@@ -108,7 +134,7 @@ fn shared_dependencies(services: &[Service], system: &System) -> Vec<Service> {
 
 /// The failure after which the most guests find no room, if they have sizes or if that keeps users down. There
 /// is a finding for each pool that should have taken some of them.
-pub(crate) fn unplaced_guests(outcomes: &[Outcome], system: &System) -> Vec<Finding> {
+pub(crate) fn unplaced_guests(outcomes: &[Outcome], system: &System, names: &Names) -> Vec<Remark> {
     let Some((outcome, guests)) = most_unplaced(outcomes, system) else { return Vec::new() };
     let mut by_pool: SortedMap<Service, Vec<String>> = SortedMap::new();
     for guest in guests {
@@ -121,9 +147,20 @@ pub(crate) fn unplaced_guests(outcomes: &[Outcome], system: &System) -> Vec<Find
     }
     let mut findings = Vec::new();
     for (pool, guests) in by_pool {
-        let kind = WeaknessKind::UnplacedGuests { when: outcome.disruption.name.clone(), guests };
+        let when = &outcome.disruption.name;
         let pool = system.service(pool);
-        findings.push(kind.of(Subject::service(&pool.name), format!("services.{}.capacity_each", pool.base)));
+        let text = format!(
+            "{}: no room on {} for {}: {}",
+            names.equal_failures(when),
+            names.titled(&pool.name),
+            plural(guests.len(), "guest"),
+            some_of(names.all_titled(&guests), NAMED_SERVICES)
+        );
+        let finding = Remark::new("unplaced_guests", Effect::Finding, text)
+            .about(Subject::service(&pool.name), format!("services.{}.capacity_each", pool.base))
+            .with("when", when)
+            .with("guests", guests);
+        findings.push(finding);
     }
     findings
 }

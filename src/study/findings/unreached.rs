@@ -3,15 +3,23 @@
 use hadr_core::event::Subject;
 use hadr_results::Report;
 use hadr_results::failure::topology::Usage;
-use hadr_results::report::weakness::WeaknessKind;
+use hadr_results::objective::remark::{Effect, Remark};
+use hadr_results::report::finding::and_others;
 use hadr_scenario::{Design, without_place};
+
+/// The finding names at most so many services.
+const NAMED: usize = 3;
 
 pub(crate) fn add_finding(report: &mut Report, design: &Design) {
     let services = report.topology.iter().flat_map(|topology| &topology.services);
-    let mut names = services.filter(|service| service.usage == Usage::Unreached).map(|service| service.name.clone());
-    let Some(first) = names.next() else { return };
-    let path = format!("services.{}", without_place(&first));
-    let weakness = WeaknessKind::Unreached { others: names.collect() }.of(Subject::service(&first), path);
-    let line = design.line(&weakness.path);
-    report.add_finding(weakness, line);
+    let names = Vec::from_iter(services.filter(|service| service.usage == Usage::Unreached).map(|one| &*one.name));
+    let Some((&first, others)) = names.split_first() else { return };
+    let named = Vec::from_iter(names.iter().take(NAMED).map(|name| report.titled(name)));
+    let text = format!("no user reaches {}{}", named.join(", "), and_others(names.len() - named.len(), "other"));
+    let finding = Remark::new("unreached", Effect::Doubt, text)
+        .advise(": is a `needs` or `fallback` missing?")
+        .about(Subject::service(first), format!("services.{}", without_place(first)))
+        .with("others", others);
+    let line = design.line(&finding.key);
+    report.add_finding(finding, line);
 }

@@ -1,10 +1,12 @@
 //! Judges a commit delay. It follows from the topology, and so covers no failure and needs no trial.
 
 use super::{Goal, Subject};
+use hadr_core::phrase::some_of;
 use hadr_record::commit_delay_of;
-use hadr_results::Report;
 use hadr_results::objective::decision::Measured;
-use hadr_results::objective::note::Note;
+use hadr_results::objective::note::NAMED;
+use hadr_results::objective::remark::{Effect, Remark};
+use hadr_results::{CommitDelay, Held, Report};
 use hadr_scenario::model::Objective;
 use hadr_sim::inspect::commit::behind;
 use hadr_sim::system::{Service, System};
@@ -38,6 +40,21 @@ impl Goal<'_> {
             verdict.measure(Measured::exactly(!is_missed));
             self.blame_normal_operation(&mut verdict, delay.as_ref().map(|delay| &*delay.service), seconds);
         }
-        self.add_verdict(verdict, Vec::from_iter(delay.map(Note::CommitDelay)), report);
+        let note = delay.map(|delay| note(&delay, verdict.verdict));
+        self.add_verdict(verdict, Vec::from_iter(note), report);
     }
+}
+
+/// Words where a commit delay comes from, or why it cannot be judged.
+fn note(delay: &CommitDelay, verdict: Held) -> Remark {
+    let links = &delay.links_without_latency;
+    let text = if verdict != Held::Untested {
+        delay.round_trip().unwrap_or_else(|| "no write waits for another site".into())
+    } else if links.is_empty() {
+        "writes wait for another zone, which can take up to 2 ms; zones state no latency".into()
+    } else {
+        format!("writes wait for a link without a `latency`: {}", some_of(links, NAMED))
+    };
+    let advice = if links.is_empty() { "" } else { "; state the one-way time under `links`" };
+    Remark::new("commit_delay", Effect::Reason, text).advise(advice).with_all(delay)
 }

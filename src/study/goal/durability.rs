@@ -1,14 +1,37 @@
 //! Threats to an RPO that its simulated failures miss: the destruction of data, and replication lag that keeps growing.
 
 use super::Goal;
+use hadr_results::figure::amount::time;
 use hadr_results::objective::decision::{Doubt, Measured};
-use hadr_results::objective::note::{Destruction, Note};
+use hadr_results::objective::remark::{Effect, Remark};
 use hadr_results::objective::saturation::Saturation;
 use hadr_results::{Held, Kind, Verdict};
 use hadr_scenario::model::Objective;
 use hadr_scenario::query::selector::Selector;
 use hadr_sim::system::{Component, Service, Site, System};
 use hadr_sim::{Direction, Exposure, LinkUse};
+use serde::Serialize;
+
+/// Destroying a component loses up to `loss` seconds of the writes to the service `subject`.
+#[derive(Serialize)]
+pub(crate) struct Destruction {
+    pub subject: String,
+    pub destroyed: String,
+    pub loss: f64,
+}
+
+impl Destruction {
+    /// Words the loss: `if main is destroyed, all data of sql is lost`.
+    pub fn text(&self) -> String {
+        // A scenario without `places` has a site of this name.
+        let destroyed = if self.destroyed == "site" { "the site" } else { &self.destroyed };
+        if self.loss.is_finite() {
+            format!("if {destroyed} is destroyed, {} loses up to {} of writes", self.subject, time(self.loss))
+        } else {
+            format!("if {destroyed} is destroyed, all data of {} is lost", self.subject)
+        }
+    }
+}
 
 pub(crate) fn saturation_of(direction: &Direction, system: &System) -> Saturation {
     let &Direction { link, from, to, bandwidth, writes, varies, .. } = direction;
@@ -25,7 +48,7 @@ pub(crate) fn saturation_of(direction: &Direction, system: &System) -> Saturatio
 
 impl Goal<'_> {
     /// A lag that grows without bound exceeds any RPO, however early the simulated failures are.
-    pub(crate) fn judge_lag(&self, verdict: &mut Verdict, links: &LinkUse, system: &System) -> Option<Note> {
+    pub(crate) fn judge_lag(&self, verdict: &mut Verdict, links: &LinkUse, system: &System) -> Option<Remark> {
         if !self.limits_data_loss() || links.lagging.is_empty() {
             return None;
         }
@@ -34,14 +57,15 @@ impl Goal<'_> {
             if let Some(&service) = direction.lagging.iter().find(|service| covered.contains(service)) {
                 verdict.measure(Measured::AboveLimit);
                 self.blame_normal_operation(verdict, Some(&system.service(service).name), f64::INFINITY);
-                return Some(Note::SaturatedLink(saturation_of(direction, system)));
+                let saturation = saturation_of(direction, system);
+                return Some(Remark::of(&saturation, Effect::Reason, saturation.to_string()));
             }
         }
         None
     }
 
     /// Trials take log backups to arrive at once. If their link cannot carry them, an RPO with any loss is not shown to hold.
-    pub(crate) fn judge_logs(&self, verdict: &mut Verdict, links: &LinkUse, system: &System) -> Option<Note> {
+    pub(crate) fn judge_logs(&self, verdict: &mut Verdict, links: &LinkUse, system: &System) -> Option<Remark> {
         if !self.limits_data_loss() || verdict.verdict != Held::Met || verdict.value == 0.0 {
             return None;
         }
@@ -49,8 +73,14 @@ impl Goal<'_> {
             let covered = [self.data_services(system), self.data_holders(system)].concat();
             if let Some(&service) = direction.lagging.iter().find(|service| covered.contains(service)) {
                 verdict.doubt(Doubt::Unmodeled);
-                let subject = system.service(service).name.clone();
-                return Some(Note::LogsFallBehind { subject, saturation: saturation_of(direction, system) });
+                let subject = &system.service(service).name;
+                let saturation = saturation_of(direction, system);
+                let text = format!(
+                    "the log backups of {subject} fall ever further behind, which is not simulated: {saturation}"
+                );
+                return Some(
+                    Remark::new("logs_fall_behind", Effect::Reason, text).with("subject", subject).with_all(saturation),
+                );
             }
         }
         None
@@ -62,24 +92,6 @@ impl Goal<'_> {
         let mut holders: Vec<Service> = storages.flat_map(|service| system.with_members(service)).collect();
         holders.retain(|&service| !system.is_stateless(service));
         holders
-    }
-
-    /// For an RPO on pairs: a site with its primary data that no failure destroys. After another failure, such a destruction
-    /// can lose more than it does alone.
-    pub(crate) fn destruction_outside_pairs(&self, exposure: &Exposure) -> Option<Note> {
-        if !self.limits_data_loss() || !self.covers_pairs() || !self.covers_kind(Kind::Site) {
-            return None;
-        }
-        let system = exposure.system;
-        let covered = self.data_services(system);
-        for service in exposure.data_sets().filter(|service| covered.contains(service)) {
-            for site in destructible(Some(Kind::Site), service, system) {
-                if !system.can_harm_data(site) && !exposure.survivor(service, site).is_primary() {
-                    return Some(Note::DestructionNotCombined { site: system.name_of(site) });
-                }
-            }
-        }
-        None
     }
 
     /// The worst destruction by which the objective would be missed, were it one of its failures.

@@ -1,10 +1,10 @@
 //! The kinds of failure that destroy or corrupt data, and the objectives that a design may meet only for lack of them.
 
-use super::durability::destructible;
+use super::durability::{Destruction, destructible};
 use super::{Goal, Subject};
 use hadr_record::annual::{DataSet, LossKind, LossMeasures};
 use hadr_results::Kind;
-use hadr_results::objective::note::{Destruction, Note};
+use hadr_results::objective::remark::{Effect, Remark};
 use hadr_scenario::Scenario;
 use hadr_scenario::model::Objective;
 use hadr_sim::Exposure;
@@ -78,12 +78,19 @@ impl Hazard {
 
 impl Goal<'_> {
     /// Beside a limit on the frequency of data loss: a site whose destruction would count, but has no rate.
-    pub(crate) fn site_never_destroyed(&self, sets: &[DataSet], scenario: &Scenario, system: &System) -> Option<Note> {
+    pub(crate) fn site_never_destroyed(
+        &self,
+        sets: &[DataSet],
+        scenario: &Scenario,
+        system: &System,
+    ) -> Option<Remark> {
         self.objective.loss_limit()?;
         let exposure = Exposure::new(scenario, system)?;
         let covered = sets.iter().filter(|set| self.covers_data(set, system));
         let unstated = covered.filter_map(|set| self.unstated_destruction(Kind::Site, set, &exposure));
-        unstated.min_by(|a, b| b.loss.total_cmp(&a.loss)).map(Note::NeverDestroyed)
+        let worst = unstated.min_by(|a, b| b.loss.total_cmp(&a.loss))?;
+        let text = format!("{}, but no stated failure destroys it", worst.text());
+        Some(Remark::new("never_destroyed", Effect::NotCovered, text).with_all(worst))
     }
 
     /// Whether it might be missed if a data set had this hazard.

@@ -3,13 +3,16 @@
 use super::Goal;
 use super::selection::{Failed, Item, Selection};
 use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::some_of;
 use hadr_core::sorted::SortedSet;
 use hadr_record::Outcome;
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::repeated::with_others;
-use hadr_results::objective::note::Note;
+use hadr_results::objective::note::{NAMED_FAILURES, Narrowed};
+use hadr_results::objective::remark::{Effect, Remark};
 use hadr_results::{Held, Kind, Loss, Verdict};
 use hadr_scenario::model::Objective;
+use hadr_scenario::syntax::draft::scalar;
 use hadr_sim::system::{Place, System};
 
 /// The kinds that a failure can be selected by. The first that it has is the usual word for it.
@@ -24,7 +27,7 @@ impl Goal<'_> {
         goals: &[Goal],
         outcomes: &[Outcome],
         system: &System,
-    ) -> Vec<Note> {
+    ) -> Vec<Remark> {
         let mut notes = Vec::new();
         if self.test().is_none() || self.covers_all {
             return notes;
@@ -41,7 +44,7 @@ impl Goal<'_> {
 
     /// What it would cover if it stated kinds instead of names, and if every incident were judged; and the failures of
     /// other kinds that exceed its limit.
-    fn omissions(&self, singles: &[&Outcome], goals: &[Goal], system: &System) -> Option<Note> {
+    fn omissions(&self, singles: &[&Outcome], goals: &[Goal], system: &System) -> Option<Remark> {
         let widened = [&self.after, &self.then].map(|selection| (selection, named_kinds(selection, singles)));
         let is_omitted = |failure: &Loss| {
             let failed = Failed::alone(failure);
@@ -85,14 +88,15 @@ impl Goal<'_> {
         let texts = |selection: &Selection| -> Vec<String> {
             selection.items().iter().filter(|_| has_names).map(|item| item.selector.text()).collect()
         };
-        (has_names || !seen.is_empty()).then(|| Note::Narrowed {
+        let narrowed = Narrowed {
             after: texts(&self.after),
             then: texts(&self.then),
             above_limit,
             other_kinds,
             within_limit,
             judged_elsewhere,
-        })
+        };
+        (has_names || !seen.is_empty()).then(|| narrowed.remark())
     }
 
     /// Whether it is another objective that limits the same quantity.
@@ -129,7 +133,7 @@ impl Goal<'_> {
     }
 
     /// The names that select nothing: this design lacks them, or they never fail in that way.
-    fn names_without_failure(&self, singles: &[&Outcome]) -> Option<Note> {
+    fn names_without_failure(&self, singles: &[&Outcome]) -> Option<Remark> {
         // In a pair, a component can have another role than it has alone.
         let is_meant =
             |item: &Item, failed: Failed| item.selects(failed) || self.covers_pairs() && item.names(failed.subject);
@@ -140,11 +144,15 @@ impl Goal<'_> {
                 names.push(item.selector.text());
             }
         }
-        (!names.is_empty()).then_some(Note::NoSuchFailure { names })
+        if names.is_empty() {
+            return None;
+        }
+        let text = format!("this design has no such failure: {}", some_of(&names, NAMED_FAILURES));
+        Some(Remark::new("no_such_failure", Effect::Reason, text).with("names", names))
     }
 
     /// For an RTO whose worst case takes down the place in which its worst user group is.
-    fn own_place(&self, verdict: &Verdict, outcomes: &[Outcome], system: &System) -> Option<Note> {
+    fn own_place(&self, verdict: &Verdict, outcomes: &[Outcome], system: &System) -> Option<Remark> {
         if !self.limits_recovery() || !self.watches().is_empty() {
             return None;
         }
@@ -158,7 +166,7 @@ impl Goal<'_> {
         };
         let place = with_site(home, system).into_iter().find(is_down)?;
         let after = if self.covers_pairs() { Vec::new() } else { self.after_without(place, outcomes, system) };
-        Some(Note::OwnPlace { subject: users.clone(), place: system.place(place).name.clone(), after })
+        Some(own_place_note(users, &system.place(place).name, &after))
     }
 
     /// The items of an `after` that covers the same failures, but not those of a place with users or of the like.
@@ -187,6 +195,20 @@ impl Goal<'_> {
         }
         texts
     }
+}
+
+/// Words that the worst case takes down the place of some users. `after` leaves that failure out, unless it is empty.
+fn own_place_note(users: &str, place: &str, after: &[String]) -> Remark {
+    let narrow = if after.is_empty() {
+        "name the other failures in `after`".into()
+    } else {
+        format!("write `after: [{}]`", Vec::from_iter(after.iter().map(|item| scalar(item))).join(", "))
+    };
+    Remark::new("own_place", Effect::Reason, format!("no failover helps {users} while {place} itself is down"))
+        .advise(&format!("; to leave that out, {narrow}, or name other users or a service in `of`"))
+        .with("subject", users)
+        .with("place", place)
+        .with("after", after)
 }
 
 /// The kinds of the failures that a selection has by name.

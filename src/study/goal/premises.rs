@@ -5,7 +5,7 @@ use crate::critical_path::Interruption;
 use hadr_record::baseline::Affected;
 use hadr_record::dependencies::Dependencies;
 use hadr_record::{Counted, TrialRecord};
-use hadr_results::objective::note::Excluded;
+use hadr_results::objective::excluded::Excluded;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
 use hadr_scenario::model::{Accepted, Objective};

@@ -3,11 +3,14 @@
 use super::{Goal, Subject, data_services};
 use crate::critical_path::Interruption;
 use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::some_of;
 use hadr_core::sorted::SortedMap;
 use hadr_record::baseline::Affected;
 use hadr_record::dependencies::Dependencies;
 use hadr_record::{Key, Outcome, TrialRecord};
-use hadr_results::objective::note::Note;
+use hadr_results::figure::amount::time;
+use hadr_results::objective::note::{NAMED, NAMED_FAILURES, UsersDownLonger};
+use hadr_results::objective::remark::{Effect, Remark};
 use hadr_results::{Held, Verdict};
 use hadr_scenario::model::{Coverage, Objective, ServedAt};
 use hadr_sim::system::graph::PoolId;
@@ -68,7 +71,7 @@ impl Goal<'_> {
         verdict: &Verdict,
         outcomes: &[Outcome],
         system: &System,
-    ) -> Option<Note> {
+    ) -> Option<Remark> {
         let Objective::Rto(rto) = self.objective else { return None };
         if self.watches().is_empty() || verdict.verdict != Held::Met {
             return None;
@@ -92,11 +95,11 @@ impl Goal<'_> {
         let duration = longest.duration();
         let is_longer = duration > (of_services * NOTABLY_LONGER).min(self.limit().max(of_services));
         let subject = longest.subject(system).into();
-        is_longer.then(|| Note::UsersDownLonger { subject, when: outcome.disruption.label(), duration })
+        is_longer.then(|| UsersDownLonger { subject, when: outcome.disruption.label(), duration }.remark())
     }
 
     /// Beside an RTO that one pool of a service with `in_each` misses: when its users are back, if that is in time.
-    pub(crate) fn users_back_sooner(&self, verdict: &Verdict, outcomes: &[Outcome], system: &System) -> Option<Note> {
+    pub(crate) fn users_back_sooner(&self, verdict: &Verdict, outcomes: &[Outcome], system: &System) -> Option<Remark> {
         let Objective::Rto(rto) = self.objective else { return None };
         let subject = verdict.figure.as_ref()?.of.as_ref()?;
         let &pool = self.watches().iter().find(|&&service| system.service(service).name == *subject)?;
@@ -112,7 +115,21 @@ impl Goal<'_> {
             }
         }
         users.shared_sort_by(|a, b| b.1.total_cmp(&a.1));
-        (!users.is_empty()).then(|| Note::UsersBackSooner { subject: subject.clone(), users })
+        if users.is_empty() {
+            return None;
+        }
+        let times = users.iter().map(|(group, duration)| format!("{group} after {}", time(*duration)));
+        let text = format!(
+            "it judges the pool in each place, {subject} too; with mean times, these of its users are back in time: {}",
+            some_of(times, NAMED_FAILURES)
+        );
+        let advice = "; to judge that, remove `of`, or name a user group there";
+        Some(
+            Remark::new("users_back_sooner", Effect::Reason, text)
+                .advise(advice)
+                .with("subject", subject)
+                .with("users", users),
+        )
     }
 
     /// The same objective of some user groups.
@@ -130,7 +147,7 @@ impl Goal<'_> {
     }
 
     /// Beside an RTO that is met: the service-wide outages of all that its subject needs. No failure stands for them.
-    pub(crate) fn uncovered_outages(&self, verdict: &Verdict, system: &System) -> Option<Note> {
+    pub(crate) fn uncovered_outages(&self, verdict: &Verdict, system: &System) -> Option<Remark> {
         let Objective::Rto(rto) = self.objective else { return None };
         let stated = &system.releases[system.bad_releases..];
         if stated.is_empty() || verdict.verdict != Held::Met {
@@ -146,7 +163,11 @@ impl Goal<'_> {
                 outages.push(outage.name.clone());
             }
         }
-        (!outages.is_empty()).then_some(Note::OutagesNotCovered { outages })
+        if outages.is_empty() {
+            return None;
+        }
+        let text = format!("service-wide outages count only in annual figures ({})", some_of(&outages, NAMED));
+        Some(Remark::new("outages_not_covered", Effect::NotCovered, text).with("outages", outages))
     }
 
     /// For each of its services: the user groups that need it, other than for a feature alone. With `full`, this

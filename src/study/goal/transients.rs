@@ -3,12 +3,14 @@
 use crate::goal::Goal;
 use hadr_core::event::Subject;
 use hadr_core::ordering::SharedSort;
+use hadr_core::shell::shell_option;
 use hadr_record::load::Transient;
 use hadr_record::{Outcome, TrialRecord};
-use hadr_results::Finding;
 use hadr_results::Loss;
 use hadr_results::failure::overload::FULL;
-use hadr_results::report::weakness::WeaknessKind;
+use hadr_results::figure::amount::{percent, time};
+use hadr_results::objective::remark::{Effect, Remark};
+use hadr_results::report::names::Names;
 use hadr_sim::system::graph::PoolId;
 use hadr_sim::system::{Service, System};
 
@@ -54,7 +56,13 @@ impl Limits<'_> {
     }
 
     /// The highest transient of each service. `trial` is the one in which `outcomes` have their records.
-    pub fn findings(&self, outcomes: &[Outcome], normal: &TrialRecord, trial: Option<u32>) -> Vec<Finding> {
+    pub fn findings(
+        &self,
+        outcomes: &[Outcome],
+        normal: &TrialRecord,
+        trial: Option<u32>,
+        names: &Names,
+    ) -> Vec<Remark> {
         // Each transient is paired with its failure, which is none in normal operation.
         let mut all = Vec::new();
         for transient in self.exceeded(normal, None, None) {
@@ -68,19 +76,40 @@ impl Limits<'_> {
         // Only the first transient of a service is kept, so the highest must come first. Single precision keeps
         // rounding error from breaking a tie.
         all.shared_sort_by(|(a, _), (b, _)| (b.peak as f32).total_cmp(&(a.peak as f32)));
-        let mut findings: Vec<Finding> = Vec::new();
-        for finding in all.into_iter().map(|(transient, failure)| self.finding(transient, failure)) {
-            if findings.iter().all(|known| known.path != finding.path) {
+        let mut findings: Vec<Remark> = Vec::new();
+        for finding in all.into_iter().map(|(transient, failure)| self.finding(transient, failure, names)) {
+            if findings.iter().all(|known| known.key != finding.key) {
                 findings.push(finding);
             }
         }
         findings
     }
 
-    fn finding(&self, Transient { pool, peak, limit, seconds, trial }: Transient, failure: Option<&Loss>) -> Finding {
+    fn finding(&self, transient: Transient, failure: Option<&Loss>, names: &Names) -> Remark {
+        let Transient { pool, peak, limit, seconds, trial } = transient;
         let spec = self.system.service(pool);
-        let when = failure.map(|failure| failure.name.clone());
-        let kind = WeaknessKind::TransientPeak { when, peak, limit, duration: seconds, trial };
-        kind.of(Subject::service(&spec.name), format!("services.{}.health_check", spec.base))
+        let when = failure.map(|failure| &*failure.name);
+        let text = format!(
+            "{}: when servers of {} return, the first one takes load before the others, and briefly reaches {} \
+             (above {} for {}); no utilization objective counts this peak",
+            when.map_or("normal operation".into(), |when| names.equal_failures(when)),
+            names.titled(&spec.name),
+            percent(peak),
+            percent(limit),
+            time(seconds)
+        );
+        Remark::new("transient_peak", Effect::Detail, text)
+            .advise(&when.map_or_default(|when| how_to_replay(&names.failure(when), trial)))
+            .about(Subject::service(&spec.name), format!("services.{}.health_check", spec.base))
+            .with("when", when)
+            .with("peak", peak)
+            .with("limit", limit)
+            .with("duration", seconds)
+            .with("trial", trial)
     }
+}
+
+fn how_to_replay(failure: &str, trial: Option<u32>) -> String {
+    let trial = trial.map_or_default(|number| format!(" --trial {number}"));
+    format!("; see {}{trial}", shell_option("--timeline", failure))
 }

@@ -66,7 +66,7 @@ impl Judge<'_> {
         {
             failback::weigh(&context, scenario, annual, &mut report);
         }
-        add_problems(context, &mut report);
+        add_problems(context, scenario, &mut report);
         Simulated { report, annual }
     }
 
@@ -140,7 +140,7 @@ impl Judge<'_> {
         let failures = impact::report(&context, scenario, impact::Task::default());
         let mut report = failures.unwrap_or_else(|| impact::empty(scenario, &system));
         add_year(&context, scenario, planning, &mut report);
-        add_problems(context, &mut report);
+        add_problems(context, scenario, &mut report);
         report
     }
 
@@ -188,9 +188,14 @@ fn ends_after_failures(scope: &Scope, report: &Report) -> bool {
 }
 
 /// Records what has gone wrong in any trial.
-fn add_problems(context: Context, report: &mut Report) {
+fn add_problems(context: Context, scenario: &Scenario, report: &mut Report) {
     report.interrupted = context.is_interrupted();
-    findings::observed::add_crash_loops(&context.crash_loops.into_inner().unwrap_or_default(), context.system, report);
+    findings::observed::add_crash_loops(
+        &context.crash_loops.into_inner().unwrap_or_default(),
+        scenario,
+        context.system,
+        report,
+    );
     report.add_exceeded(context.exceeded_limit.into_inner().map(|trial| ExceededKind::Trial(trial).into()));
     report.unsettled = context.unsettled.into_inner().unwrap_or_default().into_iter().collect();
 }

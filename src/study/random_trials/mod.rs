@@ -42,12 +42,12 @@ const SCREENING_TRIALS: u32 = 24;
 const REFINED: usize = 4;
 
 /// Adds the random trials to the outcomes, which are in the order of the study's cases. The `leading` ones get some even
-/// if another case misses their objective. Returns the objectives that are missed only because repair times vary.
+/// if another case misses their objective.
 ///
 /// The verdicts are decided first. Most cases take their quantiles from the first of those trials, which are `reported`.
 /// With `TrialCount::AsNeeded`, two kinds get theirs afterwards instead: a major case from a stratified sample, and a
 /// follower from an equivalent case, or from trials of its own if that turns out to be impossible.
-pub(super) fn run(study: &FailureStudy, outcomes: &mut [Outcome], leading: &SortedSet<usize>) -> SortedSet<Key> {
+pub(super) fn run(study: &FailureStudy, outcomes: &mut [Outcome], leading: &SortedSet<usize>) {
     assert_eq!(outcomes.len(), study.cases.len());
     let context = study.context;
     let influence = LazyCell::new(|| Influence::new(context.system));
@@ -70,13 +70,13 @@ pub(super) fn run(study: &FailureStudy, outcomes: &mut [Outcome], leading: &Sort
         let trials = if needs_sample { Interest::Minor.trials(study, outcome) } else { reported[index] };
         rounds.push(Round::first(context.seed, trials, outcome.drawn.tests.values()));
     }
-    let Some(missed_by_spread) = decide(study, rounds, &reported, &interests, outcomes) else {
-        return SortedSet::new();
-    };
+    if !decide(study, rounds, &reported, &interests, outcomes) {
+        return;
+    }
 
     unchanged::record_checks(study);
     if context.plan.skips_percentiles {
-        return missed_by_spread;
+        return;
     }
     stratified::run(study, &stratified, outcomes);
     let mut unshared = vec![0; outcomes.len()];
@@ -84,7 +84,6 @@ pub(super) fn run(study: &FailureStudy, outcomes: &mut [Outcome], leading: &Sort
         unshared[index] = wanted[index];
     }
     run_reported(study, &unshared, outcomes);
-    missed_by_spread
 }
 
 /// Where the quantiles of each case come from.
@@ -133,8 +132,8 @@ impl Quantiles {
     }
 }
 
-/// Runs these rounds, and further ones until every verdict is decided. Returns the objectives that are missed only
-/// because repair times vary; none if the study has stopped, or has left trials to another process.
+/// Runs these rounds, and further ones until every verdict is decided. Returns false if the study has stopped, or has
+/// left trials to another process.
 ///
 /// After each round, the next one is the first of these that has anything to do:
 ///
@@ -149,7 +148,7 @@ fn decide(
     reported: &[u32],
     interests: &[Interest],
     outcomes: &mut [Outcome],
-) -> Option<SortedSet<Key>> {
+) -> bool {
     let context = study.context;
     let mut refined_by_objective = vec![0; context.goals.len()];
     let mut other_times = OtherTimes::hold_back(study, outcomes, reported, &mut rounds);
@@ -161,7 +160,7 @@ fn decide(
     loop {
         let is_whole = run_round(study, &rounds, reported, outcomes, true);
         if !is_whole || context.is_stopped() {
-            return None;
+            return false;
         }
 
         let missed = Missed::new(study, outcomes);
@@ -203,7 +202,7 @@ fn decide(
         }
         if rounds.iter().all(Round::is_empty) {
             other_times.copy_tests(outcomes);
-            return Some(Missed::new(study, outcomes).only_by_spread(study, outcomes));
+            return true;
         }
     }
 }
@@ -404,16 +403,5 @@ impl Missed {
             }
         }
         looks
-    }
-
-    /// The missed objectives that hold in every case whose repair times do not vary.
-    fn only_by_spread(&self, study: &FailureStudy, outcomes: &[Outcome]) -> SortedSet<Key> {
-        let mut keys: SortedSet<Key> = self.all.difference(&self.with_mean_repairs).copied().collect();
-        for (outcome, case) in outcomes.iter().zip(study.cases) {
-            if !case.has_random_repairs(study.context.system) {
-                keys.retain(|key| outcome.drawn.tests.get(key).is_none_or(|test| test.holds() == Some(true)));
-            }
-        }
-        keys
     }
 }

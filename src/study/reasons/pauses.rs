@@ -7,7 +7,7 @@ use hadr_core::event::EventKind;
 use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::dependencies::Dependencies;
 use hadr_record::{Key, Outcome, TrialRecord};
-use hadr_results::objective::note::Note;
+use hadr_results::objective::note::NeedsPause;
 use hadr_results::{Held, Report};
 use hadr_sim::engine::RandomSource;
 use hadr_sim::{Trial, Unobserved};
@@ -77,14 +77,12 @@ pub(super) fn add_note(
             let gain = with_equal_shares(study, goal, trial) - goal.measure(&record, study.context.system);
             if judged.value + gain > longest {
                 longest = judged.value + gain;
-                note = Some(Note::NeedsPause { services, when: outcome.disruption.label(), duration: longest });
+                note = Some(NeedsPause { services, when: outcome.disruption.label(), duration: longest });
             }
         }
     }
     if let Some(note) = note {
-        let mut notes = verdict.notes.clone();
-        notes.push(note);
-        report.objectives[number].set_notes(notes);
+        report.objectives[number].add_note(note.remark());
     }
 }
 

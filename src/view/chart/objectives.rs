@@ -15,7 +15,7 @@ use crate::format::markup::Backticks;
 use crate::format::terms;
 use crate::objective::objectives;
 use crate::objective::reason_lines;
-use crate::objective::remarks::Selection;
+use crate::objective::selection::Selection;
 use crate::objective::summary::{Judgment, Summary, used};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, one_line, plural};
@@ -24,7 +24,6 @@ use hadr_core::value::Share;
 use hadr_results::estate::{is_list, objective_label};
 use hadr_results::figure::amount::{availability, time, times_beside};
 use hadr_results::figure::frequency;
-use hadr_results::objective::note::Note;
 use hadr_results::{Held, Metric, Report, Verdict};
 use plotters::style::RGBColor;
 
@@ -97,7 +96,7 @@ impl Chart<'_> {
             }
         }
         let mut notes = verdicts.iter().flat_map(|objective| &objective.notes);
-        if verdicts[0].verdict == Held::Met && notes.any(|note| matches!(note, Note::OnlySiteNotCovered { .. })) {
+        if verdicts[0].verdict == Held::Met && notes.any(|note| note.only_site().is_some()) {
             slide.extend_title("the loss of the only site is not covered");
         }
         let notes = summary.notes.iter().filter(|note| note.overload.is_none()).map(|note| note.text.clone());

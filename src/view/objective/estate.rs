@@ -1,8 +1,9 @@
 //! What the views of an estate say in place of its RTOs and RPOs.
 
 use super::applications::NAMED;
-use super::remarks::{self, Selection};
-use super::{objectives, reason_lines};
+use super::remarks;
+use super::selection::Selection;
+use super::{notes, objectives, reason_lines};
 use crate::format::terms;
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{one_line, some_of};
@@ -11,7 +12,10 @@ use hadr_results::estate::{
 };
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::FULL;
-use hadr_results::objective::note::Note;
+use hadr_results::objective::note::{
+    GuestsWithoutHost, MISSED_BY, MarkedUntested, MissedInTest, Unproven, UsersDownLonger, with_renamed_failures,
+};
+use hadr_results::objective::remark::{Remark, RemarkData};
 use hadr_results::{Condition, Kind, Metric, Report, Verdict};
 use std::collections::BTreeSet;
 
@@ -24,7 +28,7 @@ pub(crate) struct Estate {
 }
 
 /// A clause that several objectives can have.
-struct Remark {
+struct SharedClause {
     clause: String,
     kinds: BTreeSet<&'static str>,
     services: BTreeSet<String>,
@@ -80,7 +84,7 @@ fn remarks(
     if selection == Selection::Essential && report.is_list_without_rates() {
         return failed_tests(report, objectives);
     }
-    let mut all: Vec<Remark> = Vec::new();
+    let mut all: Vec<SharedClause> = Vec::new();
     let mut statements = Vec::new();
     let misses = objectives.iter().filter(|objective| objective.has_miss());
     let worst_cases: BTreeSet<&str> =
@@ -101,13 +105,13 @@ fn remarks(
         for clause in clauses {
             let position = all.iter().position(|known| known.clause == clause).unwrap_or(all.len());
             if position == all.len() {
-                all.push(Remark { clause, kinds: BTreeSet::new(), services: BTreeSet::new() });
+                all.push(SharedClause { clause, kinds: BTreeSet::new(), services: BTreeSet::new() });
             }
             all[position].kinds.insert(if objective.metric == Metric::DataLost { "RPO" } else { "RTO" });
             all[position].services.extend(services.iter().cloned());
         }
     }
-    let sentence = |Remark { clause, kinds, services }: Remark| {
+    let sentence = |SharedClause { clause, kinds, services }: SharedClause| {
         let kinds = Vec::from_iter(kinds).join(" or ");
         one_line(&format!(
             "{kinds} of {}: {clause}.",
@@ -121,14 +125,15 @@ fn remarks(
 fn failed_tests(report: &Report, objectives: &[&Verdict]) -> Vec<String> {
     let mut sentences = Vec::new();
     for objective in objectives {
-        let notes = objective.notes.iter().filter(|note| matches!(note, Note::MissedInTest { .. }));
-        sentences.extend(notes.map(|note| terms::sentence(&remarks::clause(report, note, objective))));
+        for test in objective.read_notes::<MissedInTest>() {
+            sentences.push(sentence_of(report, &test.remark(objective.metric)));
+        }
     }
     sentences
 }
 
-fn is_statement(note: &Note) -> bool {
-    matches!(note, Note::GuestsWithoutHost { .. } | Note::MissedInTest { .. })
+fn sentence_of(report: &Report, note: &Remark) -> String {
+    terms::sentence(&report.titled(&note.labeled(&note.text)))
 }
 
 /// The sentences that name their own subjects: why an objective is missed for good, which real test has missed it, and
@@ -138,60 +143,50 @@ fn statements_of(report: &Report, objective: &Verdict) -> Vec<String> {
     if objective.has_miss() && objective.value.is_infinite() && objective.reason.is_some() {
         sentences.push(reason_lines::for_slide(report, objective));
     }
-    for note in objective.notes.iter().filter(|note| is_statement(note)) {
-        sentences.push(terms::sentence(&remarks::clause(report, &with_site_titles(report, note), objective)));
+    sentences.extend(failed_tests(report, &[objective]));
+    for note in objective.notes.iter().filter(|note| note.kind == GuestsWithoutHost::KIND) {
+        sentences.push(sentence_of(report, &with_site_titles(report, note)));
     }
     sentences
 }
 
 /// The caveats of an objective that no row and no statement shows.
 fn clauses(report: &Report, objective: &Verdict, applications: &[Application], selection: Selection) -> Vec<String> {
-    let mut clauses = remarks::of_verdict(report, objective, selection);
-    for note in &objective.notes {
-        let Some(note) = &remarks::selected(report, note, selection) else { continue };
-        let is_shown = match note {
-            Note::MissedBy { .. } | Note::MarkedUntested { .. } | Note::Unproven { .. } => true,
-            _ if is_statement(note) => true,
-            Note::UsersDownLonger { subject, duration, .. } => {
-                recovery_of_entry(report, subject, applications).is_some_and(|seconds| seconds * FULL >= *duration)
-            }
-            _ => false,
-        };
-        let text = remarks::clause(report, note, objective);
-        let Some(position) = clauses.iter().position(|clause| *clause == text) else { continue };
-        if is_shown {
-            clauses.remove(position);
-        } else {
-            clauses[position] = remarks::clause(report, &with_site_titles(report, note), objective);
+    let mut shown = Vec::new();
+    for note in notes::selected(report, objective, selection) {
+        if !is_shown_elsewhere(report, &note, applications) {
+            shown.push(with_site_titles(report, &note));
         }
     }
+    let mut clauses = remarks::with_notes(report, objective, &shown, selection);
     if objective.figure.iter().any(|id| id.measure.conditions.contains(&Condition::SinceDecision)) {
         clauses.push("the time counts from the decision".into());
     }
     clauses
 }
 
-fn with_site_titles(report: &Report, note: &Note) -> Note {
-    let mut note = note.clone();
-    let failures = match &mut note {
-        Note::GuestsWithoutHost { when, .. } | Note::UsersDownLonger { when, .. } | Note::NeedsPause { when, .. } => {
-            vec![when]
-        }
-        Note::Narrowed { above_limit, other_kinds, within_limit, judged_elsewhere, .. } => {
-            [above_limit, other_kinds, within_limit, judged_elsewhere].into_iter().flatten().collect()
-        }
-        _ => Vec::new(),
-    };
-    let has_disaster = report.losses.iter().any(|failure| failure.kind == Kind::Disaster);
-    for name in failures {
-        let is_site = report.losses.iter().any(|failure| failure.name == *name && failure.kind == Kind::Site);
-        *name = terms::failure(report, name);
-        // The bare name would read as the disaster that the table judges.
-        if is_site && has_disaster {
-            *name = format!("an outage that leaves {name} intact");
-        }
+/// Tells whether a row of the table of applications, or a statement, says the same as a note.
+fn is_shown_elsewhere(report: &Report, note: &Remark, applications: &[Application]) -> bool {
+    if let Some(UsersDownLonger { subject, duration, .. }) = note.read() {
+        return recovery_of_entry(report, &subject, applications).is_some_and(|seconds| seconds * FULL >= duration);
     }
-    note
+    [MISSED_BY, MarkedUntested::KIND, Unproven::KIND, MissedInTest::KIND, GuestsWithoutHost::KIND]
+        .contains(&&*note.kind)
+}
+
+fn with_site_titles(report: &Report, note: &Remark) -> Remark {
+    with_renamed_failures(note, &|name| titled_failure(report, name))
+}
+
+fn titled_failure(report: &Report, name: &str) -> String {
+    let title = terms::failure(report, name);
+    let is_site = report.losses.iter().any(|failure| failure.name == name && failure.kind == Kind::Site);
+    // The bare name would read as the disaster that the table judges.
+    if is_site && report.losses.iter().any(|failure| failure.kind == Kind::Disaster) {
+        format!("an outage that leaves {title} intact")
+    } else {
+        title
+    }
 }
 
 /// The recovery time of the application that a user group enters, in seconds.

@@ -11,12 +11,13 @@ use hadr_core::value::Share;
 use hadr_results::annual::data_risk::estimate_text;
 use hadr_results::figure::amount::{availability, beside, count, figure, percent};
 use hadr_results::objective::contract::{how_many, share_text};
-use hadr_results::objective::note::Note;
+use hadr_results::objective::note::MarkedUntested;
+use hadr_results::objective::saturation::Saturation;
 use hadr_results::{Held, LostData, Metric, Report, Scope, Verdict};
 use std::collections::BTreeSet;
 
 pub(crate) fn has_saturated_link(objective: &Verdict) -> bool {
-    objective.notes.iter().any(|note| matches!(note, Note::SaturatedLink(_)))
+    objective.has_note::<Saturation>()
 }
 
 /// For an availability that has no `window`: `missed in 16% of months`, from 1% on.
@@ -59,7 +60,7 @@ pub(crate) fn value(objective: &Verdict) -> String {
 
 /// Whether it has the key `untested`.
 pub(crate) fn is_marked_untested(objective: &Verdict) -> bool {
-    objective.notes.iter().any(|note| matches!(note, Note::MarkedUntested { .. }))
+    objective.has_note::<MarkedUntested>()
 }
 
 /// A real test can miss an objective that is not simulated.

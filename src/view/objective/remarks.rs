@@ -4,45 +4,25 @@
 
 use super::conditions::{self, Conditions};
 use super::objectives::{bad_months, violations};
-use super::{commit_delay, coverage, findings};
+use super::selection::Selection;
+use super::{commit_delay, coverage, notes};
 use crate::annual::sampling::has_cut_loop;
-use crate::annual::year::worst_unjudged;
 use crate::failure::effects::judged::is_rough;
-use crate::failure::effects::omits_only_site;
 use crate::failure::{overload, scope};
-use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{joined, one_line, quote, some_of};
-use hadr_results::estate::is_estate;
-use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::overload::{FULL, PoolOverload};
 use hadr_results::figure::amount::{beside, count};
 use hadr_results::figure::parameter::parameter;
+use hadr_results::findings::DecisiveAssumption;
 use hadr_results::objective::contract::how_many;
-use hadr_results::objective::note::{self, Class, Note};
 use hadr_results::objective::reason::Arithmetic;
-use hadr_results::report::weakness::{Weakness, WeaknessKind};
+use hadr_results::objective::remark::{Effect, Remark};
+use hadr_results::objective::target::Target;
+use hadr_results::report::finding::IMPLIED_LINKS;
 use hadr_results::{ALWAYS, Condition, Held, Kind, Loss, Metric, Report, Row, Verdict};
 
 /// The most overloads with a remark each. The others share one.
 const OVERLOADS: usize = 4;
-
-/// Which remarks a view has.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Selection {
-    All,
-    /// Those for the summary of a run.
-    Essential,
-    /// All, but without keys, lines and commands: the audience of a slide does not have the scenario.
-    #[cfg_attr(not(feature = "charts"), allow(dead_code))]
-    Slide,
-}
-
-impl Selection {
-    /// What to write in the scenario, as the end of a clause.
-    fn advice(self, text: &str) -> String {
-        if self == Self::Slide { String::new() } else { format!("; {text}") }
-    }
-}
 
 /// A sentence that belongs to no single objective.
 pub(crate) struct SummaryNote {
@@ -66,6 +46,11 @@ pub(crate) fn with_conditions(report: &Report, objective: &Verdict) -> Vec<Strin
 
 /// What limits a verdict, apart from its conditions. Each is a clause that begins with a word of ours.
 pub(crate) fn of_verdict(report: &Report, objective: &Verdict, selection: Selection) -> Vec<String> {
+    with_notes(report, objective, &notes::selected(report, objective, selection), selection)
+}
+
+/// Returns [`of_verdict`] for a view that shows only these of its notes as clauses.
+pub(super) fn with_notes(report: &Report, objective: &Verdict, shown: &[Remark], selection: Selection) -> Vec<String> {
     let mut texts = Vec::new();
     let contract = report.contract(objective);
     if objective.metric == Metric::Unavailability {
@@ -87,11 +72,14 @@ pub(crate) fn of_verdict(report: &Report, objective: &Verdict, selection: Select
     if let Some(years) = contract.and_then(|contract| contract.years_with_miss.as_ref()) {
         texts.push(format!("there is at least one miss in {}", how_many(years)));
     }
-    texts.extend(notes(report, objective, selection));
-    if scope::passes_only_in_hours(objective) {
-        texts.push(Class::NotCovered.label("failures that begin outside its hours"));
+    texts.extend(notes::clauses(report, objective, shown, selection));
+    if contract.is_some() || !has_own_words(report, objective, selection) {
+        texts.extend(standard_note(report, objective, selection));
     }
-    texts.extend(scope::uncovered_loss(report, objective).map(|loss| Class::NotCovered.label(&loss)));
+    if scope::passes_only_in_hours(objective) {
+        texts.push(Effect::NotCovered.label("failures that begin outside its hours"));
+    }
+    texts.extend(scope::uncovered_loss(report, objective).map(|loss| Effect::NotCovered.label(&loss)));
     texts.extend(violations(report, objective).map(|[missed, _]| format!("it is {missed}")));
     texts.extend(covered_incident(report, objective, selection));
     texts.extend(failure_in_maintenance(report, objective, selection));
@@ -100,92 +88,10 @@ pub(crate) fn of_verdict(report: &Report, objective: &Verdict, selection: Select
     texts
 }
 
-/// A clause for each note that says more than the figure and its agreement do.
-fn notes(report: &Report, objective: &Verdict, selection: Selection) -> Vec<String> {
-    // The stored words of such questions include those of the notes, and views show them as a condition.
-    if objective.has_unworded_questions() {
-        return Vec::new();
-    }
-    let has_contract = report.contract(objective).is_some();
-    let notes = &objective.notes;
-    let conditions = objective.known_conditions();
-    let mut clauses = Vec::new();
-    // A result of an earlier release has only the text of its notes.
-    if notes.is_empty() && conditions.is_empty() {
-        clauses.extend(objective.explanation());
-    }
-    for note in notes.iter().filter(|note| !note.is_replaced_by(conditions) && !note.is_redundant()) {
-        if selection == Selection::Essential && is_said_by_summary(report, objective, note) {
-            continue;
-        }
-        if note.repeats_figure() || has_contract && matches!(note, Note::WindowsMissed { .. }) {
-            continue;
-        }
-        let Some(note) = selected(report, note, selection) else { continue };
-        let word = if selection == Selection::Slide { note::statement } else { note::clause };
-        let clause = report.titled(&word(&note, objective));
-        match clauses.last_mut() {
-            Some(last) if note.is_consequence(objective) => *last += &format!(": {clause}"),
-            _ => clauses.push(clause),
-        }
-    }
-    if has_contract || clauses.is_empty() {
-        clauses.extend(standard_note(report, objective, selection));
-    }
-    clauses
-}
-
-/// Whether an objective on one feature notes only other features whose downtime the summary has a line for.
-fn is_said_by_summary(report: &Report, objective: &Verdict, note: &Note) -> bool {
-    let Note::FeaturesBelow { features, .. } = note else { return false };
-    let feature_of = |one: &Verdict| one.figure.as_ref().and_then(|id| id.measure.feature.clone());
-    let annual = report.objectives.iter().filter(|one| one.metric == Metric::Unavailability);
-    let mut shown: Vec<String> = annual.filter_map(feature_of).collect();
-    shown.extend(worst_unjudged(report).and_then(|line| line.row.feature.clone()));
-    feature_of(objective).is_some() && features.iter().all(|(feature, _)| shown.contains(feature))
-}
-
-pub(super) fn clause(report: &Report, note: &Note, objective: &Verdict) -> String {
-    report.titled(&note::clause(note, objective))
-}
-
-/// As much of a note as a view has.
-pub(super) fn selected(report: &Report, note: &Note, selection: Selection) -> Option<Note> {
-    match note {
-        _ if selection != Selection::Essential => Some(note.clone()),
-        // The author knows what `after` selects, and a failure within the limit would change no verdict.
-        Note::Narrowed { .. } => {
-            let [above_limit, _] = note.unjudged();
-            (!above_limit.is_empty()).then(|| Note::Narrowed {
-                after: Vec::new(),
-                then: Vec::new(),
-                above_limit: each_kind_first(report, above_limit),
-                other_kinds: Vec::new(),
-                within_limit: Vec::new(),
-                judged_elsewhere: Vec::new(),
-            })
-        }
-        // The table of failures says it once for all objectives.
-        Note::OnlySiteNotCovered { .. } if omits_only_site(report) && !is_estate(report) => None,
-        _ => Some(note.clone()),
-    }
-}
-
-/// A sentence names only the first few failures, so one of each kind precedes the second of any.
-fn each_kind_first(report: &Report, labels: Vec<String>) -> Vec<String> {
-    let known: Vec<(String, Kind)> =
-        report.losses.iter().map(|failure| (FailureName(&failure.label()).usual().into(), failure.kind)).collect();
-    let mut kinds = Vec::new();
-    let mut ranked = Vec::new();
-    for label in labels {
-        // A label can end with the number of failures like it.
-        let failures = known.iter().filter(|(name, _)| label.starts_with(name));
-        let kind = failures.max_by_key(|(name, _)| name.len()).map(|(_, kind)| *kind);
-        ranked.push((kinds.contains(&kind), label));
-        kinds.push(kind);
-    }
-    ranked.shared_sort_by_key(|(is_repeated, _)| *is_repeated);
-    ranked.into_iter().map(|(_, label)| label).collect()
+/// Tells whether its notes say anything in a view, or the stored words that include them do.
+fn has_own_words(report: &Report, objective: &Verdict, selection: Selection) -> bool {
+    let selected = notes::selected(report, objective, selection);
+    objective.has_unworded_questions() || !notes::clauses(report, objective, &selected, selection).is_empty()
 }
 
 fn standard_note(report: &Report, objective: &Verdict, selection: Selection) -> Option<String> {
@@ -196,6 +102,9 @@ fn standard_note(report: &Report, objective: &Verdict, selection: Selection) -> 
         Held::Untested if objective.metric == Metric::Unavailability && has_no_users => {
             Some(format!("availability is that of users, and there are none{}", selection.advice("add `users`")))
         }
+        Held::Untested if has_service_hours(objective) && !report.sampling.is_empty() => {
+            Some("its service hours are outside the simulated time".into())
+        }
         Held::Untested if objective.is_annual() => Some("no year was simulated".into()),
         Held::Untested => Some(format!("it covers none of the simulated failures{advice}")),
         Held::Undecided if objective.is_annual() && report.sampling.first().is_some_and(has_cut_loop) => {
@@ -204,6 +113,10 @@ fn standard_note(report: &Report, objective: &Verdict, selection: Selection) -> 
         Held::Undecided if objective.is_annual() => Some("the 95% confidence interval includes the target".into()),
         _ => None,
     }
+}
+
+fn has_service_hours(objective: &Verdict) -> bool {
+    matches!(objective.target, Some(Target::Availability { in_service_hours: true, .. }))
 }
 
 /// For a miss whose `after` names a kind of failure, and which an incident with such a failure decides.
@@ -240,7 +153,7 @@ fn failure_in_maintenance(report: &Report, objective: &Verdict, selection: Selec
     pools.find(|pool| pool.pool == load.pool && pool.stages.fewest_up < pool.stages.before.servers_up)?;
     let advice = selection.advice("add `during: maintenance`, or run `hadr stress`");
     let pool = report.titled(&load.pool);
-    Some(Class::NotCovered.label(&format!("a failure during the maintenance of {pool}{advice}")))
+    Some(Effect::NotCovered.label(&format!("a failure during the maintenance of {pool}{advice}")))
 }
 
 fn has_condition(objective: &Verdict, is_meant: impl Fn(&Condition) -> bool) -> bool {
@@ -254,14 +167,14 @@ fn decisive_assumptions(report: &Report, objective: &Verdict, selection: Selecti
     }
     let mut values = Vec::new();
     for finding in report.doubtful_findings() {
-        if let Some(Weakness { kind: WeaknessKind::DecisiveAssumption { value, .. }, subject }) = &finding.weakness
-            && subject.name == objective.name
-            && objective.known_conditions().iter().all(|condition| condition.key != finding.path)
+        if let Some(DecisiveAssumption { subject, value }) = finding.read()
+            && subject == objective.name
+            && objective.known_conditions().iter().all(|condition| condition.key != finding.key)
         {
             let name = if selection == Selection::Slide {
-                report.titled(&parameter(&finding.path))
+                report.titled(&parameter(&finding.key))
             } else {
-                finding.path.clone()
+                finding.key.clone()
             };
             values.push(format!("{value} ({name})"));
         }
@@ -323,35 +236,30 @@ fn is_said_by_objective(report: &Report, overload: &PoolOverload) -> bool {
 pub(crate) fn doubts(report: &Report, figures: Doubted, selection: Selection) -> Vec<String> {
     let mut doubts = Vec::new();
     for finding in report.doubtful_findings() {
-        match &finding.weakness {
-            Some(weakness) if doubted(report, weakness, &finding.path) != Some(figures) => {}
-            // It is about a key of the scenario.
-            Some(Weakness { kind: WeaknessKind::IdleWait { .. }, .. }) if selection == Selection::Slide => {}
-            Some(weakness) if selection == Selection::Slide => doubts.push(weakness.statement(&finding.path, report)),
-            Some(weakness) => {
-                let origin = finding.line.map_or_else(|| finding.path.clone(), |line| format!("line {line}"));
-                doubts.push(format!("{} ({origin})", weakness.statement(&finding.path, report)));
-            }
-            None if figures != Doubted::All => {}
-            None if selection == Selection::Slide => doubts.push(finding.text.clone()),
-            None => doubts.push(findings::sentence(finding)),
+        if doubted(report, finding) != Some(figures) {
+            continue;
+        }
+        if selection == Selection::Slide {
+            doubts.push(finding.finding_statement().into());
+        } else {
+            let origin = finding.line.map_or_else(|| finding.key.clone(), |line| format!("line {line}"));
+            doubts.push(format!("{} ({origin})", finding.finding_statement()));
         }
     }
     doubts
 }
 
-/// None for a finding that stands beside its objective, or that questions no verdict.
-fn doubted(report: &Report, weakness: &Weakness, path: &str) -> Option<Doubted> {
-    let is_met_utilization = |one: &Verdict| (one.metric, one.verdict) == (Metric::Utilization, Held::Met);
-    let mut conditions = report.objectives.iter().flat_map(|objective| objective.known_conditions());
-    let has_annual_basis = |row: &Row| row.metric == Metric::Unavailability && row.basis.is_some();
-    match weakness.kind {
-        WeaknessKind::DecisiveAssumption { .. } => None,
-        WeaknessKind::IdleWait { .. } if conditions.any(|condition| condition.key == path) => None,
-        WeaknessKind::TransientPeak { .. } if !report.objectives.iter().any(is_met_utilization) => None,
+/// Returns the figures that a finding questions. There are none for one that stands beside its objective.
+fn doubted(report: &Report, finding: &Remark) -> Option<Doubted> {
+    match finding.finding_effect() {
+        Effect::Doubt => Some(Doubted::All),
         // The basis of the downtime has their share.
-        WeaknessKind::ImpliedLinks { .. } if report.rows.iter().any(has_annual_basis) => None,
-        WeaknessKind::ImpliedLinks { .. } | WeaknessKind::GuessedCause { .. } => Some(Doubted::AnnualDowntime),
-        _ => Some(Doubted::All),
+        Effect::Caveat if finding.kind == IMPLIED_LINKS && report.rows.iter().any(has_annual_basis) => None,
+        Effect::Caveat => Some(Doubted::AnnualDowntime),
+        _ => None,
     }
+}
+
+fn has_annual_basis(row: &Row) -> bool {
+    row.metric == Metric::Unavailability && row.basis.is_some()
 }

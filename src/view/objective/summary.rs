@@ -3,7 +3,8 @@
 
 use super::conditions::Conditions;
 use super::estate::Estate;
-use super::remarks::{self, Doubted, Selection, SummaryNote};
+use super::remarks::{self, Doubted, SummaryNote};
+use super::selection::Selection;
 use crate::annual::year;
 use crate::failure::deciding;
 use crate::failure::effects::Effects;

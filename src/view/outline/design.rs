@@ -157,8 +157,9 @@ pub(super) fn topology(report: &Report, detail: Detail) -> Vec<Block> {
 }
 
 pub(super) fn findings(report: &Report, detail: Detail) -> Vec<Block> {
-    let shown: Vec<String> = report.findings.iter().take(detail.rows(findings::ROWS)).map(findings::sentence).collect();
-    let rest = omitted_parts(shown.len(), report.findings.len());
+    let listed = findings::listed(report);
+    let shown: Vec<String> = listed.iter().copied().take(detail.rows(findings::ROWS)).map(findings::sentence).collect();
+    let rest = omitted_parts(shown.len(), listed.len());
     Block::list(shown).into_iter().chain(rest).collect()
 }
 

@@ -158,7 +158,7 @@ fn top_risks(report: &Report, summaries: &[FailureSummary]) -> Vec<Block> {
     items.extend(data_risk::sentence(report));
     items.extend(total_data_loss(report));
     items.extend(worst_incident(report, summaries));
-    items.extend(report.risk_statements().take(FINDINGS));
+    items.extend(report.risk_statements().take(FINDINGS).map(String::from));
     let mut blocks: Vec<Block> = causes.map(Block::Table).into_iter().chain(Block::list(items)).collect();
     if !blocks.is_empty() {
         blocks.insert(0, Block::Heading("Top risks".into()));

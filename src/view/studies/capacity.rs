@@ -9,7 +9,7 @@ use hadr_core::phrase::{cut, one_line, plural, some_of};
 use hadr_core::shell::design_options;
 use hadr_core::value::Share;
 use hadr_results::figure::amount::{beside, count, data_rate, percent, time};
-use hadr_results::objective::note::Note;
+use hadr_results::objective::saturation::Saturation;
 use hadr_results::{Capacity, Headroom, Held, LinkCapacity, Metric, PoolCapacity, PoolSize, Report, Row};
 use std::cmp::Ordering;
 
@@ -119,7 +119,7 @@ pub(crate) fn headline(report: &Report, result: &Capacity) -> String {
         .and_then(|(name, headroom)| Some((name, headroom.month.filter(|month| *month < result.months())?)));
     // The margins know nothing of the other objectives.
     let missed = report.objectives.iter().find(|verdict| {
-        let fills_link = verdict.notes.iter().any(|note| matches!(note, Note::SaturatedLink { .. }));
+        let fills_link = verdict.has_note::<Saturation>();
         let has_margin =
             fills_link || verdict.metric == Metric::Utilization || result.objectives.contains_key(&verdict.name);
         verdict.verdict == Held::Missed && !(has_margin && runs_out.is_some())

@@ -10,7 +10,7 @@ use crate::format::block::REST;
 use crate::format::style::TextStyle;
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms::{self, capitalized, sentence};
-use crate::objective::remarks::Selection;
+use crate::objective::selection::Selection;
 use crate::objective::summary::Summary;
 use hadr_core::phrase::length;
 use hadr_core::shell::shell_option;

@@ -6,7 +6,7 @@ use super::{applications, assumptions, failures, load, verdicts, xlsx};
 use crate::failure::timeline::impact_sentence;
 use crate::format::table::Ink;
 use crate::objective::estate::Estate;
-use crate::objective::remarks::Selection;
+use crate::objective::selection::Selection;
 use crate::objective::summary::{Headline, Summary};
 use crate::plan::drilled::Choice;
 use crate::plan::schedule::planned;

@@ -4,6 +4,7 @@ mod texts;
 
 use crate::support::{MustReplace, assert_says, model, read_text, study_mean_times};
 use hadr::results::Report;
+use hadr::results::{Effect, Remark};
 use hadr::{Study, read_report, view};
 use hadr_results::report::inputs;
 use hadr_results::report::ruling::Ruling;
@@ -64,7 +65,7 @@ fn the_json_has_the_data_beside_the_text() {
     assert_eq!(entry(&result["rows"], "because", "web and another web")["cut_set"], both);
     assert_eq!(entry(&result["rows"], "of", "on-call fails over sql")["operator"], "on-call");
     assert_eq!(result["objectives"][0]["target"], json!({"kind": "time", "at_most": 3600.0, "confidence": 0.99}));
-    assert_eq!(entry(&result["objectives"][1]["notes"], "kind", "utilization")["subject"], "web");
+    assert_eq!(result["objectives"][1]["figure"]["of"], "web");
     assert_eq!(entry(&result["findings"], "kind", "overload")["load"], 1000.0);
     assert_eq!(entry(&result["findings"], "kind", "unreached")["subject"], "unused");
     texts::check_findings(&result, &model(SHOP).design().scenario);
@@ -118,7 +119,9 @@ fn a_result_without_the_data_has_the_same_views() {
             entry.as_object_mut().unwrap().remove(key);
         }
     }
-    let report = read(&result);
+    let mut report = read(&result);
+    // Views leave these out only if they know their kind.
+    report.findings.retain(|finding| finding.effect != Some(Effect::Repetition));
     let mut earlier = report.clone();
     for row in &mut earlier.rows {
         row.cut_set = None;
@@ -129,7 +132,8 @@ fn a_result_without_the_data_has_the_same_views() {
         verdict.notes.clear();
     }
     for finding in &mut earlier.findings {
-        finding.weakness = None;
+        *finding =
+            Remark { text: finding.text.clone(), key: finding.key.clone(), line: finding.line, ..Remark::default() };
     }
     for timeline in &mut earlier.timelines {
         timeline.events.clear();

@@ -85,7 +85,7 @@ fn paths_reach_dotted_names_single_items_and_shorthands() {
 fn the_path_of_an_overload_finding_takes_effect() {
     let path = "services.app.in_each.a.instances";
     let is_named =
-        |settings: &[&str]| run_mean_times(design(FILE, settings)).findings.iter().any(|finding| finding.path == path);
+        |settings: &[&str]| run_mean_times(design(FILE, settings)).findings.iter().any(|finding| finding.key == path);
     let serve = "services.app.overload=serve";
     assert!(is_named(&[serve]));
     assert!(!is_named(&[serve, "services.app.in_each.a.instances=3"]));

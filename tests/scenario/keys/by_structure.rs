@@ -47,7 +47,7 @@ impl Subject {
     fn failures(&self) -> &Failures {
         self.failures.get_or_init(|| {
             let report = run_mean_times(self.design.clone());
-            let mut remarks: BTreeSet<String> = report.findings.iter().map(|finding| finding.path.clone()).collect();
+            let mut remarks: BTreeSet<String> = report.findings.iter().map(|finding| finding.key.clone()).collect();
             let mut passes_as_written = false;
             for verdict in &report.objectives {
                 let notes = verdict.notes.iter().map(|note| json!(note));

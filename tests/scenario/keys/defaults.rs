@@ -172,7 +172,7 @@ objectives: {back: {rto: 1 min, after: leader}}",
     );
     let findings = run_mean_times(design).findings;
     let paths: Vec<&str> =
-        findings.iter().map(|found| found.path.as_str()).filter(|path| path.contains(".detect")).collect();
+        findings.iter().map(|found| found.key.as_str()).filter(|path| path.contains(".detect")).collect();
     assert_eq!(paths, ["services.cache.failover.detect.noticed_after"]);
 }
 

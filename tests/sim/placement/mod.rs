@@ -212,7 +212,7 @@ fn a_stretched_cluster_is_stated_where_guests_can_change_sites() {
         let found = report
             .findings
             .iter()
-            .any(|finding| finding.path == path && finding.text.contains("`placement.within: site`"));
+            .any(|finding| finding.key == path && finding.text.contains("`placement.within: site`"));
         assert_eq!((assumed, found), (is_assumed, moves), "{setting}");
     }
 }

@@ -38,7 +38,7 @@ fn assert_estimates(row: &Row, exact: f64) {
 }
 
 fn caveats(report: &Report) -> Vec<CaveatKind> {
-    report.sampling[0].caveats.iter().map(|caveat| caveat.kind).collect()
+    report.sampling[0].caveats.iter().map(|caveat| caveat.kind.clone()).collect()
 }
 
 fn cut_sets<'a>(report: &'a Report, of: &str, feature: Option<&str>) -> Vec<(&'a str, f64)> {
@@ -201,7 +201,8 @@ fn plain_sampling_warns_of_unobserved_outages() {
     let fire = plain("pool-and-fire", "study.year.trials=16");
     assert!(caveats(&fire).contains(&CaveatKind::UntriedCombinations));
     assert_ne!(fire.objectives[0].verdict, Held::Met);
-    assert!(caveats(&plain("two-of-four", "study.year.trials=200")).contains(&CaveatKind::FewOutages));
+    let few = plain("two-of-four", "study.year.trials=200").sampling.remove(0).caveats;
+    assert!(few.iter().any(|one| one.kind == CaveatKind::PrecisionMissed && one.largest_share > Some(0.05)), "{few:?}");
     let unseen = plain("two-pools", "study.year.trials=16");
     assert_eq!((caveats(&unseen), unseen.objectives[0].verdict), (vec![CaveatKind::NoOutages], Held::Undecided));
     assert_omits(&view::answer(&unseen, false), &["100%"]);

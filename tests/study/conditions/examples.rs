@@ -3,11 +3,11 @@
 use super::{conditions, field, judge, out_of_scope};
 use crate::support::Tolerance::Relative;
 use crate::support::{
-    RunOptions, assert_near, assert_no_note, assert_says, files, hadr, hadr_in, read, run, run_failures, temp_dir,
+    RunOptions, assert_near, assert_no_note, assert_says, files, hadr, hadr_in, note_of_kind, read, run, run_failures,
+    temp_dir,
 };
 use hadr::Report;
 use hadr::results::Held;
-use hadr_results::objective::note::Note;
 
 const HOUR: f64 = 3600.0;
 
@@ -256,7 +256,7 @@ fn an_availability_has_conditions_too() {
     // Calls are down for 2 × 8 h a year, but users go on without them.
     let passed = annual(FEATURE, "99.9%").objectives.remove(0);
     assert_eq!(passed.verdict, Held::Met);
-    assert!(passed.notes.iter().any(|note| matches!(note, Note::FeaturesBelow { .. })), "{:?}", passed.note);
+    assert_eq!(note_of_kind(&passed, "out_of_scope").expect("a note").data["excludes"], "other_features");
 }
 
 /// The recovery takes a guessed hour, and 6 h of stated work.
@@ -393,7 +393,7 @@ fn a_miss_of_a_lost_pool_says_when_its_users_are_back() {
     let text = two_sites("{app: {in_each: [east, west], instances: 2}}");
     let report = judge(&text, &["objectives.o.of=app"]);
     assert_says(report.objectives[0].note.as_ref().unwrap(), &["c after 2.", "remove `of`"]);
-    assert_no_note(&judge(&text, &["objectives.o.of=app@east"]), |note| matches!(note, Note::UsersBackSooner { .. }));
+    assert_no_note(&judge(&text, &["objectives.o.of=app@east"]), &["users_back_sooner"]);
 }
 
 #[test]
@@ -451,9 +451,10 @@ services:
 users: {u: {count: 900, enter: web, fallback: spare}}
 ";
     let load = format!("{text}objectives: {{o: {{utilization: 95%}}}}");
-    let is_note = |note: &Note| *note == Note::PoolsWithoutCapacity { pools: vec!["spare".into()] };
-    assert!(judge(&load, &[]).objectives[0].notes.iter().any(is_note));
-    assert_no_note(&judge(&load, &["services.spare.capacity_each=2000 users"]), is_note);
+    let report = judge(&load, &[]);
+    let note = note_of_kind(&report.objectives[0], "pools_without_capacity").expect("a note");
+    assert_eq!(note.data["pools"], serde_json::json!(["spare"]));
+    assert_no_note(&judge(&load, &["services.spare.capacity_each=2000 users"]), &["pools_without_capacity"]);
     let rpo = format!("{text}objectives: {{o: {{rpo: 1 min, after: disaster}}}}");
     assert_condition(&rpo, "taken_as_stateless", None, &["services.files.stateful=false"]);
     // A service that needs others is a middle tier, unless it is named like a data store.

@@ -10,7 +10,6 @@ mod simplified;
 
 use crate::support::{RunOptions, read, run_failures};
 use hadr::Report;
-use hadr::results::Note;
 use serde_json::Value;
 
 fn judge(text: &str, settings: &[&str]) -> Report {
@@ -30,8 +29,9 @@ fn conditions(report: &Report) -> Vec<Value> {
 fn out_of_scope(report: &Report) -> Vec<(String, f64)> {
     let mut all = Vec::new();
     for note in &report.objectives[0].notes {
-        if let Note::OutOfScope { excludes, otherwise, .. } = note {
-            all.push((serde_json::to_value(excludes).unwrap().as_str().unwrap().to_owned(), otherwise.value));
+        if let Some(otherwise) = &note.otherwise {
+            assert_eq!(note.kind, "out_of_scope");
+            all.push((note.data["excludes"].as_str().unwrap().to_owned(), otherwise.value));
         }
     }
     all

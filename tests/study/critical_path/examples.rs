@@ -119,7 +119,7 @@ objectives: {back: {rto: {at_most: 1 h, of: ups}}}
     assert_eq!(terms(&path.before), ["10 services.ups.needs.mains.tolerate:4"]);
     assert_eq!(terms(&path.waits), ["230 services.mains.mttr:3"]);
     assert_says(&timeline(&report), &["10 ups stops after 10 min without mains"]);
-    assert_eq!((&*report.findings[0].path, report.findings[0].line), ("services.mains.instances", Some(3)));
+    assert_eq!((&*report.findings[0].key, report.findings[0].line), ("services.mains.instances", Some(3)));
 }
 
 /// Two restores of 450 GB share 1 Gbit/s for 2 h. With 100 Gbit/s, each takes 30 min at its own 250 MB/s.

@@ -40,7 +40,8 @@ fn a_failover_that_has_no_candidate_is_not_the_cause() {
     let text = read_text("scenarios/dr-strategies.yaml");
     let report = study_mean_times(&model(&text).variant("baseline").unwrap());
     let full = view::full(&report, false);
-    assert_says(&full, &["down until the repair; orders has no instance while east is down"]);
+    let mut outages = report.findings.iter().filter(|finding| finding.kind == "down_until_repair");
+    assert!(outages.any(|finding| finding.data["cause"] == "orders has no instance while east is down"));
     assert!(!full.contains("manual"), "{full}");
 }
 

@@ -520,7 +520,7 @@ fn an_rpo_that_holds_after_a_destruction_is_not_put_down_to_disks_that_return() 
         objectives: {data: {rpo: {at_most: 10 h, after: instance, hours: 08:00-12:00}}}",
     );
     assert_eq!(verdict.verdict, Held::Met);
-    assert_eq!(verdict.note.as_deref(), Some("if files/1 is destroyed, files loses up to 26 h of writes"));
+    assert_eq!(verdict.notes, []);
 }
 
 /// A failure leaves three servers, and patching two. A round on Saturday is outside the objective's hours.

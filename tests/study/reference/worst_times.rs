@@ -279,7 +279,7 @@ fn the_second_of_a_start_does_not_choose_the_phase_of_heartbeats() {
 
 /// A link failure aborts a backup, so the fire loses two intervals and the 2 h of the next backup.
 #[test]
-fn an_rpo_on_pairs_says_that_no_pair_destroys_a_site() {
+fn an_rpo_on_pairs_covers_only_a_stated_destruction() {
     let scenario = "
         hadr: 1
         places: {main: {}, dr: {}}
@@ -289,7 +289,6 @@ fn an_rpo_on_pairs_says_that_no_pair_destroys_a_site() {
         objectives: {two: {rpo: 75 h, failures: 2}}";
     let verdict = with_mean_times(scenario);
     assert_eq!(verdict.verdict, Held::Met);
-    assert!(verdict.note.as_ref().is_some_and(|note| note.contains("no pair destroys main")), "{verdict:?}");
 
     let fire = "main: {failures: {fire: {mtbf: 200 years, mttr: 1 day, destroys: true}}}";
     assert_missed(&with_mean_times(&scenario.must_replace("main: {}", fire)), near(146.0 * HOUR));

@@ -1,194 +1,101 @@
-//! The notes of a verdict. `kind` has them as data, and each is worded once, in the file of its class.
+//! The notes of a verdict, which say what its values do not.
+//!
+//! The file that finds a note also words it. Only the kinds that other code reads or selects are named here.
 
-mod advice;
-mod assumptions;
-mod conditions;
-mod coverage;
-mod kind;
-mod reasons;
+mod data;
+mod failures;
 
 use super::condition;
-use super::remark::Remark;
-use crate::{Held, Metric, Verdict};
-pub use coverage::only_site_outage;
-pub(crate) use kind::NAMED_SERVICES;
-pub use kind::{Destruction, Excluded, Note};
+use super::remark::{Effect, Remark, RemarkData};
+use crate::{Held, Verdict};
+pub use data::{FeaturesBelow, MarkedUntested, MissedInTest, OnlySite, PairSearchCutShort, Unproven};
+pub use failures::{GuestsWithoutHost, Narrowed, NeedsPause, UsersDownLonger, with_renamed_failures};
 
-/// What a remark is to its verdict.
-#[derive(Clone, Copy, PartialEq)]
-pub enum Class {
-    Condition,
-    /// It makes the verdict inconclusive.
-    OpenQuestion,
-    NotCovered,
-    /// It rests on something that is not in the user's file.
-    Assumed,
-    Reason,
-}
+/// A note names at most so many features, incidents or pools.
+pub const NAMED: usize = 3;
+/// A note names at most so many failures.
+pub const NAMED_FAILURES: usize = 6;
+/// A note or a finding that lists applications names at most so many.
+pub const NAMED_SERVICES: usize = 12;
 
-impl Class {
-    /// `not covered: ` and the clause. A reason has no label.
-    pub fn label(self, clause: &str) -> String {
-        match self {
-            Self::Condition => format!("condition: {clause}"),
-            Self::OpenQuestion => format!("open question: {clause}"),
-            Self::NotCovered => format!("not covered: {clause}"),
-            Self::Assumed => format!("assumed: {clause}"),
-            Self::Reason => clause.into(),
-        }
-    }
-}
+/// The kind of the note that an RPO covers no destruction, which would break it.
+pub const DISKS_COME_BACK: &str = "disks_come_back";
+/// The kind of the note that lists the services which miss an objective.
+pub const MISSED_BY: &str = "missed_by";
+/// The kind of the note on what an objective leaves out by definition. Its `excludes` is an [`Excluded`](super::excluded::Excluded).
+pub const OUT_OF_SCOPE: &str = "out_of_scope";
+/// The kind of the note on the share of an objective's windows that miss it.
+pub const WINDOWS_MISSED: &str = "windows_missed";
 
-/// None without notes.
-pub fn text(notes: &[Note], verdict: &Verdict) -> Option<String> {
-    let notes: Vec<&Note> = notes.iter().filter(|note| !note.is_redundant()).collect();
-    let (first, others) = notes.split_first()?;
-    let mut text = clause(first, verdict);
-    for note in others {
-        text += if note.is_consequence(verdict) { ": " } else { "; " };
-        text += &clause(note, verdict);
-    }
-    Some(text)
+/// Makes the note that the study ended before it had judged an objective. `cause` is a word for programs.
+pub fn interrupted(cause: &str, text: &str) -> Remark {
+    Remark::new("interrupted", Effect::Reason, text).with("cause", cause)
 }
 
 impl Verdict {
-    /// Replaces its notes, and words `note` again.
+    /// Replaces its notes, and words [`Verdict::note`] again.
     #[doc(hidden)]
-    pub fn set_notes(&mut self, notes: Vec<Note>) {
-        self.note = with_conditions(&notes, &self.worded_conditions(), self);
+    pub fn set_notes(&mut self, notes: Vec<Remark>) {
         self.notes = notes;
+        self.word_note();
     }
 
-    /// Replaces its conditions, in `note` too.
+    /// Appends a note, and words [`Verdict::note`] again.
+    #[doc(hidden)]
+    pub fn add_note(&mut self, note: Remark) {
+        self.notes.push(note);
+        self.word_note();
+    }
+
+    /// Replaces its conditions, in [`Verdict::note`] too.
     #[doc(hidden)]
     pub fn set_conditions(&mut self, conditions: Vec<Remark>) {
         self.conditions = Some(conditions);
-        self.set_notes(self.notes.clone());
+        self.word_note();
     }
-}
 
-/// The `note` of a verdict: its conditions, after the notes that they do not replace.
-pub fn with_conditions(notes: &[Note], conditions: &[Remark], verdict: &Verdict) -> Option<String> {
-    let mut notes = notes.to_vec();
-    notes.retain(|note| !note.is_replaced_by(conditions));
-    let mut parts = Vec::from_iter(text(&notes, verdict));
-    if verdict.verdict != Held::Untested {
-        parts.extend(condition::clauses(&Vec::from_iter(conditions)));
+    /// Returns the data of each note that has a `T`.
+    #[doc(hidden)]
+    pub fn read_notes<T: RemarkData>(&self) -> impl Iterator<Item = T> {
+        self.notes.iter().filter_map(Remark::read)
     }
-    (!parts.is_empty()).then(|| parts.join("; "))
-}
 
-/// A note as a sentence without its capital and its period. It begins with a word of ours.
-pub fn clause(note: &Note, verdict: &Verdict) -> String {
-    statement(note, verdict) + &advice::clause(note)
-}
+    /// Tells whether any note has a `T`.
+    #[doc(hidden)]
+    pub fn has_note<T: RemarkData>(&self) -> bool {
+        self.read_notes::<T>().next().is_some()
+    }
 
-/// [`clause`] for a reader who does not have the scenario.
-pub fn statement(note: &Note, verdict: &Verdict) -> String {
-    let class = note.class();
-    class.label(&match class {
-        Class::Condition | Class::OpenQuestion => conditions::clause(note),
-        Class::NotCovered => coverage::clause(note, verdict),
-        Class::Assumed => assumptions::clause(note),
-        Class::Reason => reasons::clause(note, verdict),
-    })
-}
+    /// Returns the notes that tell people something new. The others remain for the programs that read them.
+    #[doc(hidden)]
+    pub fn notes_for_people(&self) -> impl Iterator<Item = &Remark> {
+        self.notes.iter().filter(|note| {
+            !note.read::<Narrowed>().is_some_and(|narrowed| narrowed.is_redundant()) && !self.has_question_for(note)
+        })
+    }
 
-impl Note {
-    /// What a utilization objective notes, unless it must say why it is inconclusive.
-    pub fn of_utilization(verdict: &Verdict) -> Option<Self> {
-        if verdict.metric != Metric::Utilization || verdict.verdict == Held::Undecided {
-            return None;
+    /// Tells whether an open question says the same as a note.
+    fn has_question_for(&self, note: &Remark) -> bool {
+        let Some(subject) = note.data.get("subject").filter(|_| note.kind == DISKS_COME_BACK) else { return false };
+        let conditions = self.known_conditions().iter();
+        let on_backups = conditions.filter(|one| ["untested_backups", "intact_site"].contains(&&*one.kind));
+        on_backups.flat_map(|question| &question.subjects).any(|name| subject == name)
+    }
+
+    /// Sets [`Verdict::note`] to the words of its notes, and then of its conditions.
+    fn word_note(&mut self) {
+        let mut parts = Vec::from_iter(self.notes_for_people().map(|note| note.labeled(&note.text)));
+        if self.verdict != Held::Untested {
+            parts.extend(condition::clauses(&Vec::from_iter(&*self.worded_conditions())));
         }
-        Some(Self::Utilization { subject: verdict.figure.as_ref()?.of.clone()?, value: verdict.value })
+        self.note = (!parts.is_empty()).then(|| parts.join("; "));
     }
+}
 
-    /// Whether it is only for readers of the JSON, since views word the figure themselves.
-    pub fn repeats_figure(&self) -> bool {
-        matches!(self, Self::Utilization { .. } | Self::NoOutage { .. } | Self::QueuedLoad { .. })
-    }
-
-    /// Whether it only repeats `after`, or names only failures that another objective judges. It has no text then.
-    pub fn is_redundant(&self) -> bool {
-        matches!(self, Self::Narrowed { .. }) && self.unjudged().iter().all(Vec::is_empty)
-    }
-
-    /// Whether it follows from the note before it, as an exposure does from the reason why an RPO is untested.
-    pub fn is_consequence(&self, verdict: &Verdict) -> bool {
-        matches!(self, Self::Exposed(_)) && verdict.verdict == Held::Untested
-    }
-
-    /// Whether an open question says the same. Such a note remains for the programs that read it.
-    pub fn is_replaced_by(&self, conditions: &[Remark]) -> bool {
-        let Self::DisksComeBack(destruction) = self else { return false };
-        let mut on_backups = conditions.iter().filter(|one| ["untested_backups", "intact_site"].contains(&&*one.kind));
-        on_backups.any(|question| question.subjects.contains(&destruction.subject))
-    }
-
-    fn class(&self) -> Class {
-        match self {
-            Self::OutsideHours { .. }
-            | Self::Narrowed { .. }
-            | Self::MaintenanceNotCovered { .. }
-            | Self::OnlySiteNotCovered { .. }
-            | Self::OutagesNotCovered { .. }
-            | Self::OutageWithoutFailure { .. }
-            | Self::UsersDownLonger { .. }
-            | Self::RepeatedInterruptions { .. }
-            | Self::PoolsWithoutCapacity { .. }
-            | Self::LastUsers { .. }
-            | Self::FeaturesBelow { .. }
-            | Self::DestructionNotCombined { .. }
-            | Self::DrainNotCounted { .. }
-            | Self::DisksComeBack(_)
-            | Self::NeverDestroyed(_)
-            | Self::QueueNotCounted { .. }
-            | Self::OutOfScope { .. }
-            | Self::WindowsNotCounted { .. } => Class::NotCovered,
-            Self::TakenAsStateless { .. }
-            | Self::TakenAsPool { .. }
-            | Self::TakenAsRunning { .. }
-            | Self::GuestsWithoutHost { .. }
-            | Self::StartTogether { .. }
-            | Self::InstantRerouting { .. }
-            | Self::UnfinishedResync { .. }
-            | Self::UnflushedWrites { .. } => Class::Assumed,
-            Self::NeedsPause { .. }
-            | Self::OlderBackup { .. }
-            | Self::ProfileLimit { .. }
-            | Self::AgesPartlySearched { .. }
-            | Self::UsersStayDown { .. } => Class::Condition,
-            Self::Utilization { .. }
-            | Self::QueuedLoad { .. }
-            | Self::NoOutage { .. }
-            | Self::TooClose { .. }
-            | Self::RefusedDemand
-            | Self::RepairTimesVary
-            | Self::NoSuchFailure { .. }
-            | Self::OwnPlace { .. }
-            | Self::UsersBackSooner { .. }
-            | Self::OnlyPrimaryServes { .. }
-            | Self::UnstatedOverload { .. }
-            | Self::AssumedDeepCheck { .. }
-            | Self::LogsFallBehind { .. }
-            | Self::SaturatedLink(_)
-            | Self::MissedBy { .. }
-            | Self::MissedInTest { .. }
-            | Self::CommitDelay(_)
-            | Self::Unproven { .. }
-            | Self::UncertainInputs
-            | Self::PairSearchCutShort
-            | Self::PairsPartlySampled { .. }
-            | Self::NoCapacity
-            | Self::MarkedUntested { .. }
-            | Self::NoDataProtection
-            | Self::NoRandomLoss
-            | Self::HoursOutsideHorizon
-            | Self::LimitExceeded
-            | Self::Interrupted
-            | Self::StudyEnded
-            | Self::WindowsMissed { .. }
-            | Self::Exposed(_) => Class::Reason,
-        }
+impl Remark {
+    /// Puts the [`Effect::label`] of a note before its text or its statement.
+    #[doc(hidden)]
+    pub fn labeled(&self, clause: &str) -> String {
+        self.effect.map_or_else(|| clause.into(), |effect| effect.label(clause))
     }
 }

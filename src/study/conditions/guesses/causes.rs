@@ -2,17 +2,19 @@
 
 use hadr_core::event::Subject;
 use hadr_core::ordering::SharedSort;
+use hadr_core::phrase::plural;
 use hadr_core::sorted::{SortedMap, SortedSet};
-use hadr_results::Finding;
 use hadr_results::Report;
 use hadr_results::figure::cut_set::{CauseKind, CutSet};
-use hadr_results::report::weakness::WeaknessKind;
+use hadr_results::objective::remark::{Effect, Remark};
 use hadr_scenario::model::Service;
 use hadr_scenario::query::find::{every, find, site, spots};
 use hadr_scenario::{Assumption, Design, Scenario, without_place};
 
 /// The user groups whose top cause is examined: those with the most downtime.
 const GROUPS: usize = 10;
+/// A finding names at most so many guesses after its first.
+const NAMED: usize = 3;
 
 /// The keys that decide whether a service survives the failure of a host or a zone.
 const REDUNDANCY: [&str; 7] = ["in", "in_each", "instances", "runs_on", "placement", "min_available", "failover"];
@@ -45,25 +47,60 @@ pub(crate) fn add_findings(report: &mut Report, design: &Design) {
         decisive.extend(behind.iter().map(|guess| guess.path.clone()));
         if !explained.contains(&cut_set) {
             explained.push(cut_set.clone());
-            let Assumption { path, value, source, .. } = (*first).clone();
-            let others = others.iter().map(|guess| guess.path.clone()).collect();
-            causes.push(WeaknessKind::GuessedCause { cut_set, value, source, others }.of(Subject::users(&users), path));
+            causes.push(guessed_cause(&users, &cut_set, first, others, report));
         }
     }
-    let entry_points = guesses.iter().filter_map(|guess| entry_point(guess));
-    for weakness in causes.into_iter().chain(entry_points) {
-        let line = design.line(&weakness.path);
-        report.add_finding(weakness, line);
+    let entry_points = Vec::from_iter(guesses.iter().filter_map(|guess| entry_point(guess)));
+    for finding in causes.into_iter().chain(entry_points) {
+        let line = design.line(&finding.key);
+        report.add_finding(finding, line);
     }
     for assumption in &mut report.assumed {
         assumption.decides |= decisive.contains(&assumption.path);
     }
 }
 
-fn entry_point(guess: &Assumption) -> Option<Finding> {
+/// Makes the finding that the top cause of the downtime of `users` rests on the guess `first`, and on the `others`.
+fn guessed_cause(users: &str, cut_set: &CutSet, first: &Assumption, others: &[&Assumption], report: &Report) -> Remark {
+    let Assumption { path, value, source, .. } = first;
+    let others = Vec::from_iter(others.iter().map(|guess| &*guess.path));
+    let text = format!(
+        "the top cause for {}, {}, rests on a guess: {} is {value} ({source})",
+        report.titled(users),
+        report.titled(&cut_set.to_string()),
+        without_section(path)
+    );
+    Remark::new("guessed_cause", Effect::Caveat, text)
+        .advise(&also_guessed(&others))
+        .about(Subject::users(users), path.clone())
+        .with("cut_set", cut_set)
+        .with("value", value)
+        .with("source", source)
+        .with("others", others)
+}
+
+fn also_guessed(paths: &[&str]) -> String {
+    let (named, unnamed) = paths.split_at(paths.len().min(NAMED));
+    let mut names: Vec<String> = named.iter().map(|path| without_section(path).into()).collect();
+    if !unnamed.is_empty() {
+        names.push(format!("{} in --assumed", plural(unnamed.len(), "other")));
+    }
+    if names.is_empty() { String::new() } else { format!("; also guessed: {}", names.join(", ")) }
+}
+
+/// Returns `web.instances` for `services.web.instances`.
+fn without_section(path: &str) -> &str {
+    path.split_once('.').map_or("", |(_, rest)| rest)
+}
+
+fn entry_point(guess: &Assumption) -> Option<Remark> {
     let ("users", users, "enter") = parts(guess)? else { return None };
-    let kind = WeaknessKind::GuessedEntry { value: guess.value.clone(), source: guess.source.clone() };
-    Some(kind.of(Subject::users(users), guess.path.clone()))
+    let text = format!("the entry point {} is a guess, and all figures depend on it: {}", guess.value, guess.source);
+    let finding = Remark::new("guessed_entry", Effect::Doubt, text)
+        .about(Subject::users(users), guess.path.clone())
+        .with("value", &guess.value)
+        .with("source", &guess.source);
+    Some(finding)
 }
 
 /// The section, entry and key of a guess.

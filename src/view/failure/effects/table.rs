@@ -15,7 +15,6 @@ use hadr_results::effect::{FailureSummary, summarize_failures};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::label::usual_start;
 use hadr_results::figure::amount::{reads_longer, time};
-use hadr_results::objective::note::{Note, only_site_outage};
 use hadr_results::{Metric, Report, Verdict};
 use hadr_scenario::without_place;
 
@@ -114,8 +113,8 @@ impl Effects<'_> {
         }
         // Results saved before 0.11 can lack the row of the only site.
         if self.only_site.is_empty() {
-            if let Some(Note::OnlySiteNotCovered { site, duration }) = self.uncovered_site() {
-                notes.push(format!("No objective covers {}.", only_site_outage(site, *duration)));
+            if let Some(outage) = self.uncovered_site() {
+                notes.push(format!("No objective covers {}.", outage.text()));
             } else if omits_only_site(self.report) {
                 notes.push("The only site is a single point of failure.".into());
             }

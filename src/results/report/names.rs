@@ -1,0 +1,47 @@
+//! The names of failures and services in the text of a finding.
+
+use super::declared::Declared;
+use crate::Report;
+use crate::failure::label;
+use crate::failure::repeated::with_others;
+use hadr_scenario::Scenario;
+
+/// Names things by their titles, which a report itself gets only when its study ends.
+pub struct Names {
+    /// This report has only the failures, their repetitions and the titles.
+    report: Report,
+}
+
+impl Names {
+    /// Takes the failures from the report, and the titles from its scenario.
+    pub fn new(report: &Report, scenario: &Scenario) -> Self {
+        let losses = report.losses.clone();
+        let declared = Some(Declared::only_titles(scenario));
+        Self { report: Report { losses, repeated: report.repeated.clone(), declared, ..Report::default() } }
+    }
+
+    /// Returns a name or a clause with the titles of its services, as [`Report::titled`] does.
+    pub fn titled(&self, stored: &str) -> String {
+        self.report.titled(stored)
+    }
+
+    /// Returns each of the names with its title.
+    pub fn all_titled(&self, names: &[String]) -> Vec<String> {
+        names.iter().map(|name| self.titled(name)).collect()
+    }
+
+    /// Returns the label of the failure `when`: `primary db/1`.
+    pub fn failure(&self, when: &str) -> String {
+        label::failure(&self.report, when)
+    }
+
+    /// Returns the label of the failure `when`, with the number of equal ones that it stands for.
+    pub fn equal_failures(&self, when: &str) -> String {
+        with_others(&self.failure(when), self.report.repeated.failure_count(when))
+    }
+
+    /// Returns the failure `when` as part of a sentence: `after site dc1 fails`.
+    pub fn occasion(&self, when: &str) -> String {
+        label::occasion(&self.report, when)
+    }
+}
