@@ -1,23 +1,34 @@
-//! The terms of an availability that is agreed for each `window`.
+//! The `window` and the `hours` of an availability, and the terms of one that is agreed for each window.
 
 use super::Checker;
-use crate::model::Availability;
+use crate::model::{Availability, Start};
 use hadr_core::seconds::HOUR;
+use hadr_core::value::Span;
+
+const WINDOW_HELP: &str = "write a window from 1 h to `study.year.horizon`";
 
 pub(super) fn check(checker: &mut Checker<'_>, name: &str, availability: &Availability) {
-    let scenario = checker.scenario;
+    let year = &checker.scenario.study.year;
+    let path = |key: &str| format!("objectives.{name}.availability.{key}");
+    // Only the simulator knows at what time of the week a settled trial begins.
+    if year.start != Start::Settled && availability.hours.is_some_and(|hours| hours.wait(0.0) >= year.horizon.0) {
+        let message = format!("these hours are outside the simulated {}, so the objective is untested", year.horizon);
+        checker.warn(&path("hours"), message, "extend `study.year.horizon`");
+    }
     if !availability.is_contract() {
+        if let Some(window) = availability.window.filter(|&window| !is_countable(window, year.horizon)) {
+            checker.warn(&path("window"), format!("periods of {window} are not counted"), WINDOW_HELP);
+        }
         return;
     }
-    let path = |key: &str| format!("objectives.{name}.availability.{key}");
     let key = if availability.missed_at_most.is_some() { "missed_at_most" } else { "credits" };
     match availability.window {
         None => {
             checker.error(&path(key), format!("`{key}` needs the period of the agreement"), "add `window: 1 month`")
         }
-        Some(window) if window.0 < HOUR || window.0 > scenario.study.year.horizon.0 => {
+        Some(window) if !is_countable(window, year.horizon) => {
             let message = format!("periods of {window} cannot be counted for `{key}`");
-            checker.error(&path("window"), message, "write a window from 1 h to `study.year.horizon`");
+            checker.error(&path("window"), message, WINDOW_HELP);
         }
         Some(_) => {}
     }
@@ -33,4 +44,9 @@ pub(super) fn check(checker: &mut Checker<'_>, name: &str, availability: &Availa
             }
         }
     }
+}
+
+/// Tells whether the annual estimate can count periods of this length.
+fn is_countable(window: Span, horizon: Span) -> bool {
+    (HOUR..=horizon.0).contains(&window.0)
 }

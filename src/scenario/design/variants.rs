@@ -1,7 +1,7 @@
 //! The designs of a file: its baseline and its variants, with settings applied.
 
 use super::setting::{Change, Setting};
-use super::{Design, Draft, waits};
+use super::{Design, Draft};
 use crate::check::UnknownFailures;
 use crate::expand::stateful::Protected;
 use crate::expand::{merge, reopened, repeat};
@@ -80,7 +80,6 @@ pub fn designs<'t>(
     for design in &mut designs {
         if let Some(changes) = variants.get(&design.name) {
             design.origins.reopened = reopened::find(&file, changes, variants.place.start, lines);
-            waits::mark_inherited(design, changes);
         }
     }
     problems.variant.clear();

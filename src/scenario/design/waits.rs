@@ -23,9 +23,6 @@ pub struct StatedWait {
     pub copies: Vec<(Waiter, String)>,
     /// The mean of the first copy.
     pub seconds: f64,
-    /// Whether a variant has it from the baseline, which may be the design that needs it.
-    pub is_inherited: bool,
-    place: Place,
 }
 
 /// The entry that has a wait.
@@ -149,22 +146,12 @@ pub(super) fn find(scenario: &mut Scenario, tree: &Node<'_>, unused: &Unused) ->
             && ["interval", "noticed_after"].iter().all(|key| unused.contains(&format!("{path}.{key}")));
         let is_tried = KeyPath::new(&format!("{}.entry.{key}", waiter.entry()[0])).is(Trait::Tried);
         if is_tried && seconds > 0.0 && !unused.warns_of(&path) && !is_unused_check {
-            let first = StatedWait { copies: Vec::new(), seconds, is_inherited: false, place };
+            let first = StatedWait { copies: Vec::new(), seconds };
             let wait = all.entry((place, key.into())).or_insert(first);
             wait.copies.push((waiter.clone(), path));
         }
     });
     all.into_values().collect()
-}
-
-/// `changes` is what a variant states.
-pub(super) fn mark_inherited(variant: &mut Design, changes: &Node<'_>) {
-    fn has(node: &Node<'_>, place: Place) -> bool {
-        node.place == place || node.children().any(|child| has(child, place))
-    }
-    for wait in &mut variant.waits {
-        wait.is_inherited = !has(changes, wait.place);
-    }
 }
 
 /// The position of a duration or a threshold in a value, if the file states one.

@@ -1,6 +1,6 @@
 //! Availability that is agreed by the month, against the Poisson distribution of outages.
 
-use crate::support::{MustReplace, assert_says, model, try_read};
+use crate::support::{MustReplace, assert_says, model, read, try_read};
 use hadr::results::{Held, Metric};
 use hadr::{Inquiry, Report, Study, view};
 use serde_json::Value;
@@ -112,6 +112,20 @@ fn credits_pay_for_a_second_server_only_if_it_costs_less() {
             );
         }
     }
+}
+
+#[test]
+fn a_window_or_hours_that_no_trial_can_count_get_a_warning() {
+    let warnings = |settings: &[&str]| read(SHOP, settings).warnings.render(false);
+    for window in ["30 min", "20 years"] {
+        let setting = format!("objectives.sla.availability.window={window}");
+        assert_says(&warnings(&[&setting]), &[&format!("periods of {window} are not counted")]);
+    }
+    assert_eq!(warnings(&[]), "");
+
+    let weekend = "objectives.sla.availability={window: null, hours: Sat 08:00-17:00}";
+    assert_says(&warnings(&[weekend, "study.year.horizon=1 day"]), &["outside the simulated", "`study.year.horizon`"]);
+    assert_eq!(warnings(&[weekend, "study.year.horizon=6 days"]), "");
 }
 
 #[test]
