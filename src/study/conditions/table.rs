@@ -4,7 +4,7 @@ use super::challenge::Challenge;
 use super::{
     backups, common_cause, constant_demand, deep_check, hosts, idle_waits, ignored, instant_detection, managed_service,
     model_limits, omissions, on_call, pod_room, profile_limits, readings, remote_reads, replaced_starts, retention,
-    split_pools, standbys, start_order, unserved, voters,
+    split_pools, standbys, start_order, unserved, untried_ages, voters,
 };
 
 /// A verdict lists its open questions in this order.
@@ -39,4 +39,5 @@ pub(super) const CHALLENGES: &[Challenge] = &[
     omissions::POOLS_WITHOUT_CAPACITY,
     omissions::STORES_WITHOUT_FAILOVER,
     omissions::DESTROYED_BACK_ENDS,
+    untried_ages::CHALLENGE,
 ];

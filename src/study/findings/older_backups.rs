@@ -1,8 +1,6 @@
 //! Restores that leave a newer copy unused. Their step names the source, and so does an RTO that depends on it.
-//! An RPO or RTO says if a worse copy may have been overlooked.
 
 use crate::failures::case::Case;
-use crate::failures::schedules;
 use crate::goal::Goal;
 use crate::search::backup_ages;
 use crate::trial::failure_study::{Detail, FailureStudy};
@@ -11,17 +9,13 @@ use hadr_core::sorted::{SortedMap, SortedSet};
 use hadr_record::{Act, Key, Outcome, TrialRecord};
 use hadr_results::figure::amount::time;
 use hadr_results::objective::note::NAMED;
-use hadr_results::objective::question::OpenQuestion;
 use hadr_results::objective::remark::{Effect, Remark, RemarkData};
 use hadr_results::{Held, Metric, Report, Row};
 use hadr_sim::engine::RandomSource;
 use hadr_sim::system::{Service, System, Trigger};
-use hadr_sim::{OlderRestore, SchedulePhase, Trial};
+use hadr_sim::{OlderRestore, Trial};
 use serde::{Deserialize, Serialize};
 use std::cell::LazyCell;
-
-/// The kind of the open question on the ages of backups.
-const BACKUP_AGES: &str = "backup_ages";
 
 /// A verdict that is far from its limit has few random trials, but the newest copies can bring it close.
 const MIN_TRIALS: u32 = 200;
@@ -62,10 +56,8 @@ impl OlderBackup {
 /// `outcomes` are those of `study.cases`, and the report has their rows.
 pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut Report) {
     let system = study.context.system;
-    let has_choice = schedules::has_choice_of_sources(system);
     for (case, outcome) in study.cases.iter().zip(outcomes) {
-        let may_take_older = (has_choice && case.damages_data(system)) || !outcome.history.restores.older.is_empty();
-        if !may_take_older || study.context.is_stopped() {
+        if !backup_ages::may_take_older_copy(case, &outcome.history, system) || study.context.is_stopped() {
             continue;
         }
         let mut trial = Trial::new(system);
@@ -73,7 +65,6 @@ pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut Repor
         let missed_at_random = LazyCell::new(|| missed_with_newest(study, case, outcome));
         for variation in &backup_ages::with_each_backup_new(case, system) {
             let record = &study.mean_times(&mut trial, variation);
-            add_partial_search(study, &case.disruption.name, variation, record, report);
             if record.restores.older.is_empty() {
                 continue;
             }
@@ -85,34 +76,6 @@ pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut Repor
             }
         }
         name_sources(&case.disruption.name, &restores, system, report);
-    }
-}
-
-/// Raises a question on each RPO and RTO that is met, but only as far as the search for the worst ages goes.
-fn add_partial_search(study: &FailureStudy, when: &str, case: &Case, record: &TrialRecord, report: &mut Report) {
-    let system = study.context.system;
-    if case.phase != SchedulePhase::Oldest {
-        return;
-    }
-    for (number, goal) in study.context.goals.iter().enumerate() {
-        let verdict = &mut report.objectives[number];
-        let is_checked_pass = verdict.verdict == Held::Met && verdict.conditions.is_some();
-        let is_asked = verdict.candidates.iter().any(|question| question.facts.kind == BACKUP_AGES);
-        if !is_checked_pass || is_asked || !goal.covers(&case.disruption, record) {
-            continue;
-        }
-        let Some(service) = backup_ages::partly_searched(goal, verdict, case, record, system) else { continue };
-        let name = &system.service(service).name;
-        let key = format!("services.{}.backups", system.service(service).base);
-        verdict.candidates.push(OpenQuestion {
-            topic: format!("which backup of {name} is restored"),
-            statement: format!(
-                "not every timing of the backups was tried, and after {when}, a service such as {name} may take an \
-                 older or slower backup"
-            ),
-            advice: "; state each service's `restore.from`, or each backup's `at`".into(),
-            ..OpenQuestion::new(BACKUP_AGES, vec![name.clone()], key, None).with("when", when)
-        });
     }
 }
 

@@ -20,6 +20,7 @@ use crate::failures::schedules::{
     Schedule, extreme_phases, has_backup_phases, has_batches, has_choice_of_sources, has_untimed_backups,
     next_multiple, untimed_backups,
 };
+use hadr_record::TrialRecord;
 use hadr_results::failure::failure_name::{
     AFTER_ABORTED_BACKUP, AFTER_BACKUP, AFTER_SLOWEST_BACKUPS, BEFORE_BACKUP, BEFORE_BATCH, SLOWEST_FOR,
     before_slower_backup, read_before_slower_backup,
@@ -69,6 +70,12 @@ pub fn slow_phases(case: &Case, choices: &RestoreChoices, losses: &[f64], system
     assert_eq!(case.phase, SchedulePhase::Oldest, "no other phase reports the choices");
     let services = slowest::searched_services(&case.script, losses, choices, system);
     services.into_iter().map(SchedulePhase::SlowestFor).collect()
+}
+
+/// Whether a service could be restored from another copy than its newest. `record` is the trial of the case with mean
+/// times.
+pub(crate) fn may_take_older_copy(case: &Case, record: &TrialRecord, system: &System) -> bool {
+    !record.restores.older.is_empty() || (case.damages_data(system) && has_choice_of_sources(system))
 }
 
 /// A case, and its variations in which one backup is new.
