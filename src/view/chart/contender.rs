@@ -329,12 +329,13 @@ pub(super) fn headline(designs: &[Contender], shown: &[Series]) -> String {
 }
 
 /// The verdict on a figure, or else what the one limit that the other designs state would make of its estimate.
+/// If that limit is the baseline's, the design has been judged by it.
 pub(super) fn against_target(series: &Series, point: &Point) -> Option<Held> {
     let [_, low, high] = point.figure.extent();
-    point
-        .verdict()
-        .or(point.by_baseline)
-        .or_else(|| Some(decide(Measured::of_interval((low, high), shared_objective(series)?.limit), &[])))
+    point.verdict().or_else(|| {
+        let measured = Measured::of_interval((low, high), shared_objective(series)?.limit);
+        Some(point.by_baseline.unwrap_or(decide(measured, &[])))
+    })
 }
 
 /// The objective of a series, unless designs state different limits.
