@@ -97,7 +97,9 @@ fn sensitivity_varies_the_size_and_the_throughput() {
     let directory = temp_dir();
     let text = format!("{RESTORED}study: {{incidents: {{trials: 1}}, year: {{trials: 1}}}}");
     std::fs::write(directory.path().join("db.yaml"), text).unwrap();
-    let output = hadr_in(directory.path(), "sensitivity db.yaml").stdout;
+    // Without this answer, the clock could start an hour earlier, and 8.25 h would be inconclusive.
+    let answer = "objectives.same day.rto.accepts=undetected_corruption";
+    let output = hadr_in(directory.path(), &format!("sensitivity db.yaml -P '{answer}'")).stdout;
     for key in ["data.size", "data.throughput"] {
         let line = output.lines().find(|line| line.contains(key)).unwrap_or_else(|| panic!("{output}"));
         assert_says(line, &["2.25 h", "4.25 h", "8.25 h"]);

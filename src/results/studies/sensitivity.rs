@@ -69,11 +69,7 @@ impl<'a> Sensitivity<'a> {
         for input in &self.inputs {
             let swing = Swing { input, ends: input.designs.map(|design| end(design?)) };
             // Close to a limit, a small effect decides.
-            let verdict = |point: &Point| point.objective.as_ref().map(|objective| objective.verdict);
-            let before = series.known().next().and_then(verdict);
-            let is_reversal = |end: &Point| {
-                matches!(before.zip(verdict(end)), Some((Held::Met, Held::Missed) | (Held::Missed, Held::Met)))
-            };
+            let is_reversal = |end: &Point| series.known().next().is_some_and(|before| reverses(before, end));
             if swing.is_significant() || swing.ends.iter().flatten().any(|(end, _)| is_reversal(end)) {
                 swings.push(swing);
             }
@@ -97,6 +93,13 @@ impl<'a> Sensitivity<'a> {
                 && swings.iter().all(|swing| ranked.iter().any(|other| other.covers(swing)))
         })
     }
+}
+
+/// Whether a design has another verdict than the baseline. An annual verdict can become inconclusive by chance alone.
+fn reverses(baseline: &Point, changed: &Point) -> bool {
+    let (Some(before), Some(after)) = (&baseline.objective, &changed.objective) else { return false };
+    let is_by_chance = before.is_annual() && [before.verdict, after.verdict].contains(&Held::Undecided);
+    before.verdict != after.verdict && !is_by_chance
 }
 
 impl Swing<'_> {
