@@ -4,7 +4,6 @@ use super::support::{assert_entry, assert_warns, body, doubts, model, path, shee
 use crate::support::archive::{entry, with_entry};
 use crate::support::{MustReplace, assert_omits, assert_says};
 use hadr::import::{Imported, Options, import, import_with};
-use hadr::results::Held;
 use std::io::Cursor;
 
 const BOOKS: [&str; 2] = ["formatted.xlsx", "formatted.ods"];
@@ -79,7 +78,7 @@ fn the_zero_that_a_script_stores_for_a_formula_is_no_value() {
     let imported = read(&book, "Work").unwrap();
     assert_eq!(values(&imported), body(&sheet("Application,RTO\nerp,4 h")));
     assert_eq!(doubted(&imported, "cell C2"), [DOUBT]);
-    assert_eq!(study(&imported, "").objectives[0].verdict, Held::Missed);
+    assert!(study(&imported, "").objectives[0].has_miss());
     let target = model(&read(&book, "Target").unwrap());
     assert_says(target.design().scenario.objectives["rto of erp"].untested().unwrap(), &["cell B2", "not calculated"]);
 

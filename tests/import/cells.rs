@@ -33,7 +33,7 @@ fn the_strictest_target_does_not_disappear() {
     for (header, text) in [("Acceptable data loss", "None"), ("RPO", "none"), ("RPO", "None (sync replication)")] {
         let imported = sheet(&format!("Name,{header},Backup interval\na,{text},1 day"));
         assert_entry(&imported, "no tier", &["rpo: 0 s"]);
-        assert_eq!(study(&imported, "").objectives[0].verdict, Held::Missed);
+        assert!(study(&imported, "").objectives[0].has_miss());
     }
     for text in ["None", "TBD (4 h)", "N/A (2 h for payroll)"] {
         assert_warns(&sheet(&format!("Name,RTO\na,{text}")), "their objectives are untested");
@@ -56,7 +56,7 @@ fn a_stricter_time_in_a_remark_is_the_target() {
         let imported = sheet(&format!("Name,RTO,Recovery\na,{text},6 h"));
         assert_eq!(values(&imported), body(&sheet("Name,RTO,Recovery\na,2 h,6 h")), "{text}");
         assert_says(&doubts(&imported).concat(), &[text]);
-        assert_eq!(study(&imported, "").objectives[0].verdict, Held::Missed);
+        assert!(study(&imported, "").objectives[0].has_miss());
     }
     assert_entry(&sheet("Name,RTO\na,2 h (48 h at weekends)"), "no tier", &["rto: 2 h"]);
 }

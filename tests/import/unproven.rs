@@ -42,12 +42,12 @@ fn of_designs(designs: &Value) -> Vec<Vec<&str>> {
 
 #[test]
 fn a_variant_passes_only_without_the_guess() {
-    // The last one would take 2 + 2 + 1 h, and the one before it has room for the former 40 min too.
+    // The last one would take 4 + 1 h even without the guess, and the one before it has room for the former 40 min too.
     let variants = "what_if:
   a larger team: {people: {team: {count: 3}}}
   measured: {services: {db: {guessed: []}}}
   required: {services: {db: {guessed: []}, wiki: {restore: {duration: 30 min}}}, guessed: {services.wiki.restore.duration: {was: 40 min}}}
-  slow: {people: {team: {notice: 2 h}}}";
+  slow: {people: {team: {notice: 4 h}}}";
     let result = json(hadr(variants, "run a.yaml --format json").exits(5));
     assert_eq!(of_designs(&result["comparison"]["designs"]), [UNPROVEN, UNPROVEN, ["met"; 3], ["met"; 3], LATE]);
     assert_says(&hadr(variants, "run a.yaml").stdout, &["UNPROVEN a larger team", "PASS measured"]);
@@ -59,7 +59,7 @@ fn no_other_study_takes_an_unproven_pass_for_a_pass() {
     // These are too many designs for a replay of each.
     let sweep = json(hadr("", "sweep a.yaml -P people.team.count=1..13 --format json"));
     assert_eq!(of_designs(&sweep["comparison"]["designs"]), [UNPROVEN; 13]);
-    let against = json(hadr("", "run a.yaml -P people.team.notice=2h --against a.yaml --format json").exits(4));
+    let against = json(hadr("", "run a.yaml -P people.team.notice=4h --against a.yaml --format json").exits(4));
     assert_eq!(verdicts(&against), LATE);
     assert_omits(&hadr("what_if: {more: {people: {team: {count: 3}}}}", "compare a.yaml a.yaml").stdout, &["PASS"]);
 
