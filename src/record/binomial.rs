@@ -13,6 +13,8 @@ use statrs::distribution::{Beta, Binomial, ContinuousCDF, DiscreteCDF};
 /// The one-sided significance level of each look at the data. The sample grows by half between looks. Over all
 /// looks, a failure exactly at the boundary gets either verdict in at most 1.2 % of the runs.
 const SIGNIFICANCE: f64 = 0.001;
+/// No test takes its first look before so many trials.
+pub const MIN_FIRST_LOOK: u32 = 100;
 const LOOKS: usize = 12;
 const MAX_TRIALS: u32 = 100_000;
 /// No sample proves 100 %. It is tested as this share, and any violation refutes it.
@@ -225,7 +227,8 @@ impl BinomialTest {
     /// The trials of the common stratum at the first look.
     fn first_look(&self) -> u32 {
         // The fewest trials that can confirm the objective.
-        let fewest = |allowed: f64| ((SIGNIFICANCE.ln() / (-allowed).ln_1p()).ceil() as u32).clamp(100, MAX_TRIALS);
+        let fewest =
+            |allowed: f64| ((SIGNIFICANCE.ln() / (-allowed).ln_1p()).ceil() as u32).clamp(MIN_FIRST_LOOK, MAX_TRIALS);
         let (_, strict) = self.boundaries();
         fewest(if strict > self.allowed() / 2.0 { strict } else { self.allowed() })
     }

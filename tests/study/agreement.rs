@@ -149,6 +149,27 @@ fn each_design_of_a_sensitivity_study_has_the_verdict_of_its_run() {
     assert!(inconclusive.iter().any(|path| path.starts_with(PROMOTION)), "{inconclusive:?}");
 }
 
+/// The repair exceeds 9 times its mean once in 8,100 trials. A test of 100% ends after 6,905 without a violation, so it
+/// passes for 43% of the seeds, and 60,000 trials do for 0.06%.
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn a_stated_number_of_trials_counts_in_every_study() {
+    let by_default = crate::support::model(
+        "{hadr: 1, places: {dc: {failures: none}}, users: {staff: {count: 10, enter: app}},
+          services: {app: {mttr: {exponential: 1 h}}}, objectives: {back: {rto: {at_most: 9 h, confidence: 100%}}}}",
+    );
+    let passes = |seed: &u64| {
+        let report = study(&by_default).seed(*seed).without_annual_estimate().until_decided().run().unwrap();
+        report.objectives[0].verdict == Held::Met
+    };
+    let seed = (1..=20).find(passes).expect("a seed without a violation in the usual trials");
+    let stated = by_default.set("study.incidents.trials", 60_000).unwrap();
+    let of_failures = || study(&stated).seed(seed).without_annual_estimate();
+    assert_eq!(of_failures().until_decided().run().unwrap().objectives[0].verdict, Held::Missed);
+    let comparison = of_failures().compare(std::slice::from_ref(&stated)).unwrap();
+    assert_eq!(overall_verdicts(&comparison), [Some(Held::Missed); 2]);
+}
+
 #[test]
 fn a_deleted_objective_keeps_its_open_question() {
     let report = study(&case("deleted-objective.yaml")).run().unwrap();

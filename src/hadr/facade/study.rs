@@ -330,8 +330,7 @@ impl<'a> Study<'a> {
     pub fn analyze(&self, analysis: &Analysis) -> Result<Report, Error> {
         if let (&Analysis::Capacity { growth, years }, None) = (analysis, &self.work_dir) {
             let on_progress = |progress| (self.on_event)(Event::Progress(progress));
-            let trials = self.options.trials.or(Some(capacity::TRIALS));
-            let sampling = Sampling { trials, trial: None, ..self.options.sampling(self.threads) };
+            let sampling = Sampling { trial: None, ..self.options.sampling(self.threads) };
             let judge = Judge::new(sampling, self.stop).on_progress(&on_progress);
             let scope = Scope { year: self.options.year(), ..Scope::default() };
             return capacity::run(self.model, growth, years, &judge, scope);
@@ -525,10 +524,10 @@ impl<'a> Study<'a> {
             return Sections::VERDICTS;
         }
         Sections {
-            content: Content::Whole,
             replay: replay::of_first_design(analysis, designs),
             has_percentiles: self.sections.has_percentiles || store.is_some(),
             has_failback_estimate: self.sections.has_failback_estimate && !matches!(analysis, Analysis::Sensitivity),
+            ..Sections::WHOLE
         }
     }
 }

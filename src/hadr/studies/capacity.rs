@@ -13,8 +13,6 @@ use hadr_study::{Judge, Scope};
 const MAX_YEARS: u32 = 30;
 /// The most that a user group or a data size may grow or shrink over all years. It bounds the size of the designs.
 const MAX_FACTOR: f64 = 1_000.0;
-/// Random trials of each failure of the proposed design; verdicts draw more.
-pub(crate) const TRIALS: u32 = 50;
 
 pub(crate) fn run(
     model: &Model,

@@ -7,7 +7,7 @@ use super::replay;
 use super::session::{Session, Shared};
 use hadr_core::checkpoint::{Checkpoint, Role, Shard};
 use hadr_results::{Comparison, Held, Report};
-use hadr_study::{Content, Replay, Sampling, Scope, Sections, SharedBaseline, Year};
+use hadr_study::{Content, Replay, Scope, Sections, SharedBaseline, Year};
 use std::ops::ControlFlow::{Break, Continue};
 use std::sync::OnceLock;
 
@@ -133,11 +133,9 @@ pub(crate) fn run_shard(session: &Session, analysis: &Analysis, shard: Shard) {
 fn for_design<'a>(session: &Session<'a>, analysis: &Analysis, design: usize) -> Session<'a> {
     let Session { sampling, sections, .. } = *session;
     if design == 0 {
-        let trials = match analysis {
-            Analysis::Run | Analysis::Against(_) => sampling.trials,
-            _ => sampling.trials.or(Some(FEWER_TRIALS)),
-        };
-        return Session { sampling: Sampling { trials, ..sampling }, ..*session };
+        let sample_size =
+            if matches!(analysis, Analysis::Run | Analysis::Against(_)) { None } else { Some(FEWER_TRIALS) };
+        return Session { sections: Sections { sample_size, ..sections }, ..*session };
     }
     if sections.content != Content::Whole {
         return *session;

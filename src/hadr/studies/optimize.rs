@@ -123,7 +123,8 @@ fn screen_or_judge(session: &Session, design: usize) -> Option<Evaluated> {
 fn judge(session: &Session, design: usize) -> Option<Evaluated> {
     let report = session.judge(design, session.role(design))?;
     let is_missed = report.objectives.iter().any(|one| one.verdict == Held::Missed && !one.is_annual());
-    let has_ended_early = session.scope.extent != Extent::Whole && is_missed && report.sampling.is_empty();
+    let extent = session.scope.sufficient_for(&session.entries[design].design).extent;
+    let has_ended_early = extent != Extent::Whole && is_missed && report.sampling.is_empty();
     Some(Evaluated { evaluation: if has_ended_early { Evaluation::Failures } else { Evaluation::Full }, report })
 }
 
@@ -162,7 +163,7 @@ fn are_misses_confirmed(mean_times: &Screening, session: &Session, design: usize
     for miss in mean_times.misses() {
         if !confirmed.contains(&miss.name) {
             let failures = miss.when.clone().map_or(Failures::Listed, Failures::Only);
-            let sampled = session.screen(design, failures, &Screen::new(Times::Random))?;
+            let sampled = session.screen(design, failures, &Screen::new(Times::Random).at_named_start())?;
             confirmed.extend(sampled.misses().map(|objective| objective.name.clone()));
         }
         if !confirmed.contains(&miss.name) {

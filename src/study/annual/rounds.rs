@@ -6,7 +6,6 @@ use super::screening::{PARTS, Screening};
 use super::strategy::Strategy;
 use crate::execution::context::Context;
 use crate::execution::progress::{Phase, Progress};
-use crate::execution::scope::Extent;
 use hadr_core::checkpoint::{Unit, digest};
 use hadr_record::annual::{Estimate, Estimates};
 use hadr_results::SamplingSummary;
@@ -192,7 +191,7 @@ impl Rounds<'_> {
 
     /// Whether the study needs only the verdicts, and those are clear.
     fn ends_at_verdicts(self, estimates: &Estimates) -> bool {
-        self.sampler.context.plan.scope.extent == Extent::UntilDecided && self.are_verdicts_clear(estimates)
+        self.sampler.context.plan.ends_year_early && self.are_verdicts_clear(estimates)
     }
 
     /// Whether each annual objective would keep its verdict with a much wider interval.

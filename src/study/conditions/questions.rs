@@ -45,6 +45,12 @@ pub(crate) fn settle_questions(report: &mut Report, design: &Design) {
     }
 }
 
+/// Whether the value of an annual estimate can decide an open question, even if it is far from its limit.
+pub(crate) fn need_annual_figures(report: &Report, design: &Design) -> bool {
+    let mut annual = report.objectives.iter().filter(|verdict| verdict.is_annual());
+    annual.any(|verdict| !verdict.candidates.is_empty() || is_degraded_by_profile(design))
+}
+
 /// Replaces the candidates of an objective with its open questions, after the guesses in `conditions`.
 fn apply(number: usize, mut conditions: Vec<Remark>, report: &mut Report, design: &Design, lines: &mut Lines) {
     let verdict = &mut report.objectives[number];

@@ -124,7 +124,7 @@ impl Scope {
     }
 
     /// Takes back the savings that could change a verdict on this design.
-    pub(crate) fn sufficient_for(&self, design: &Design) -> Self {
+    pub fn sufficient_for(&self, design: &Design) -> Self {
         let mut scope = self.clone();
         // Other values of an uncertain input, or of a guess in a list, can make a miss inconclusive.
         if !design.guesses.is_empty() || names_applications(&design.scenario) {

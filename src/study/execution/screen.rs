@@ -25,6 +25,8 @@ pub(crate) enum Search {
     Covered,
     /// Each failure only at its usual start.
     UsualStarts,
+    /// The only failure, at the start that its name states.
+    NamedStart,
     /// Of the double failures, only these.
     Focused(Focus),
     /// Whatever is simulated, even if the objective does not cover it.
@@ -60,6 +62,11 @@ impl Screen {
     /// Skips the search for the worst start of each failure.
     pub fn at_usual_starts(self) -> Self {
         Self { search: Search::UsualStarts, ..self }
+    }
+
+    /// Simulates the only failure of the scope at the start that its name states.
+    pub fn at_named_start(self) -> Self {
+        Self { search: Search::NamedStart, ..self }
     }
 
     /// Lets every objective measure whatever is simulated.

@@ -13,7 +13,7 @@ use crate::execution::sections::Sections;
 use hadr_core::value::{DataRate, Law, Span};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::failure::schedule::{Activity, BestCase, BestCases, FormerMisses, Schedule, ServiceRecovery};
-use hadr_results::{Held, Kind, Metric, Report, ServiceFigure, Verdict};
+use hadr_results::{Held, Metric, Report, ServiceFigure, Verdict};
 use hadr_scenario::meaning::Aspect;
 use hadr_scenario::model::{Doubted, Person, Replication, Service};
 use hadr_scenario::{Design, KeyPath, Scenario, without_place};
@@ -34,7 +34,12 @@ pub(super) fn add(report: &mut Report, design: &Design, judge: &Judge) {
     let mut screenings = Vec::new();
     for failure in failures {
         let scope = Scope::of_rtos(&best.scenario, failure);
-        screenings.push(judge.screen(&best, &scope, Sections::VERDICTS, &Screen::new(Times::Random).with_services()));
+        screenings.push(judge.screen(
+            &best,
+            &scope,
+            Sections::VERDICTS,
+            &Screen::new(Times::Random).with_services().at_named_start(),
+        ));
     }
     if judge.is_stopped() {
         report.interrupted = true;
@@ -88,9 +93,8 @@ fn missed_rtos(report: &Report) -> impl Iterator<Item = &Verdict> {
     rtos.filter(|verdict| verdict.verdict == Held::Missed && !verdict.services.is_empty())
 }
 
-/// The worst failure of each missed RTO of services, and each other disaster that misses it.
+/// The worst failure of each missed RTO of services, and each other failure that misses it.
 fn failures_with_misses(report: &Report) -> BTreeSet<&str> {
-    let is_disaster = |when: &str| report.losses.iter().any(|one| one.name == when && one.kind == Kind::Disaster);
     let mut failures = BTreeSet::new();
     for miss in missed_rtos(report) {
         failures.extend(
@@ -99,7 +103,7 @@ fn failures_with_misses(report: &Report) -> BTreeSet<&str> {
                 .filter(|when| matches!(hadr_results::Scope::of(when), hadr_results::Scope::Failure(_))),
         );
         let missed = miss.failures.iter().filter(|failure| failure.verdict == Held::Missed);
-        failures.extend(missed.map(|failure| failure.when.as_str()).filter(|when| is_disaster(when)));
+        failures.extend(missed.map(|failure| failure.when.as_str()));
     }
     failures
 }

@@ -24,7 +24,7 @@ pub(super) struct Figures {
 
 /// Raises the doubts that need no further trials: uncertain inputs, open questions and real tests. The findings come last,
 /// since some are about these verdicts.
-pub(super) fn figures(Figures { report, alternatives }: Figures, design: &Design) -> Ruling {
+pub(super) fn raise_doubts(Figures { report, alternatives }: Figures, design: &Design) -> Ruling {
     let mut ruling = Ruling::new(report);
     ruling.challenge(|report| inputs::object(report, &alternatives));
     if alternatives.len() < design.guesses.len() {
@@ -44,13 +44,16 @@ pub(super) fn figures(Figures { report, alternatives }: Figures, design: &Design
     ruling
 }
 
-/// Decides the report of the failures for a reader who gets it before the annual estimate. It has no pass that a later
+/// Decides the report of the failures for a reader who gets it before the annual estimate. It has no verdict that a later
 /// challenge could take back.
 pub(super) fn early_report(report: Report, design: &Design) -> Report {
     let mut ruling = with_open_questions(report, design);
     ruling.challenge(|report| evidence::object(report, &design.scenario));
-    let is_unchecked = ruling.report().has_unchecked_pass();
-    if is_unchecked || !design.guesses.is_empty() || names_applications(&design.scenario) {
+    let awaits_guesses = !design.guesses.is_empty() || names_applications(&design.scenario);
+    if awaits_guesses {
+        ruling.challenge(|report| to_all_objectives(report, Doubt::GuessedMiss));
+    }
+    if awaits_guesses || ruling.report().has_unchecked_pass() {
         return Screening::new(ruling).into_report();
     }
     ruling.into_report()
@@ -75,11 +78,11 @@ impl Judge<'_> {
             return;
         }
         let judge = Judge { sampling: Sampling { trial: None, ..self.sampling }, ..self.aside() };
-        ruling.describe(|report| {
+        ruling.challenge(|report| {
             best_case::add(report, design, &judge);
             best_case::add_former_misses(report, design, &judge);
+            object_to_guesses(report)
         });
-        ruling.challenge(object_to_guesses);
     }
 }
 

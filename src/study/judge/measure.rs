@@ -6,15 +6,15 @@ use super::reuse::{BaselineWork, Reuse};
 use super::{Judge, passing_services};
 use crate::annual::Baseline;
 use crate::execution::context::Context;
-use crate::execution::plan::{StudyPlan, Task, TrialCount};
+use crate::execution::plan::{StudyPlan, Task};
 use crate::execution::reference::Reference;
 use crate::execution::reuse::Memo;
 use crate::execution::scope::{Extent, Failures, Scope, Year};
-use crate::execution::screen::{Screen, Times};
+use crate::execution::screen::{Grain, Screen, Times};
 use crate::execution::sections::Sections;
 use crate::goal::Goal;
 use crate::year::{self, Planning};
-use crate::{failback, findings, impact};
+use crate::{conditions, failback, findings, impact};
 use hadr_core::checkpoint::Role;
 use hadr_results::objective::exceeded::ExceededKind;
 use hadr_results::{Held, Report, Verdict};
@@ -40,8 +40,7 @@ impl Judge<'_> {
         let scenario = &design.scenario;
         let system = self.shortcuts.compile(scenario);
         let mut goals = Goal::all(scenario, &system);
-        let mut plan = StudyPlan::new(task, self.sampling, &goals);
-        plan.count = TrialCount::of(design, plan.trials);
+        let plan = StudyPlan::new(task, self.sampling, Some(design), &goals);
         for goal in &mut goals {
             goal.covers_all = plan.measures_all();
         }
@@ -60,6 +59,7 @@ impl Judge<'_> {
         }
 
         let mut report = self.simulate_failures_once(&context, design);
+        context.plan.ends_year_early &= !conditions::need_annual_figures(&report, design);
         let annual = add_year(&context, scenario, self.reuse.planning(), &mut report);
         if task.sections.has_failback_estimate
             && let Some(annual) = &annual
@@ -85,8 +85,8 @@ impl Judge<'_> {
 
     /// Simulates the failures and incidents. The report is empty if another process does that.
     fn simulate_failures(&self, context: &Context, design: &Design) -> Report {
-        let task = impact::Task { design: Some(design), on_preview: self.on_preview };
-        let Some(mut report) = impact::report(context, &design.scenario, task) else {
+        let extras = impact::Extras { design: Some(design), on_preview: self.on_preview };
+        let Some(mut report) = impact::report(context, &design.scenario, extras) else {
             return impact::empty(&design.scenario, context.system);
         };
         passing_services::revise(&mut report, context, design, &|narrowed, task| {
@@ -114,7 +114,7 @@ impl Judge<'_> {
             return alternatives;
         }
         let annual = annual.cloned().map(Baseline::without_screening);
-        let screen = Screen::new(task.screen.map_or(Times::Random, |screen| screen.times));
+        let screen = Screen { grain: Grain::Objectives, ..task.screen.cloned().unwrap_or(Screen::new(Times::Random)) };
         let scope = Scope { pairs: task.scope.pairs.for_verdicts(), ..task.scope.clone() };
         let task = Task { scope: &scope, sections: Sections::VERDICTS, screen: Some(&screen) };
         let mut judge = Judge { reuse: Reuse::Nothing, ..*self };
@@ -136,8 +136,8 @@ impl Judge<'_> {
     fn simulate_alternative(&self, scenario: &Scenario, task: Task, planning: Planning) -> Report {
         let system = self.shortcuts.compile(scenario);
         let goals = Goal::all(scenario, &system);
-        let context = self.context(scenario, &system, &goals, StudyPlan::new(task, self.sampling, &goals));
-        let failures = impact::report(&context, scenario, impact::Task::default());
+        let context = self.context(scenario, &system, &goals, StudyPlan::new(task, self.sampling, None, &goals));
+        let failures = impact::report(&context, scenario, impact::Extras::default());
         let mut report = failures.unwrap_or_else(|| impact::empty(scenario, &system));
         add_year(&context, scenario, planning, &mut report);
         add_problems(context, scenario, &mut report);
@@ -158,12 +158,12 @@ impl Judge<'_> {
         }
         let sections = Sections { has_percentiles: task.sections.has_percentiles, ..Sections::VERDICTS };
         let screen = Screen::new(Times::Random);
-        let plan = StudyPlan::new(Task { scope: &scope, sections, screen: Some(&screen) }, self.sampling, &goals);
+        let plan = StudyPlan::new(Task { scope: &scope, sections, screen: Some(&screen) }, self.sampling, None, &goals);
 
         let mut reference = Reference::recording();
         let context =
             Context { checkpoint: None, reference: Some(&reference), ..self.context(scenario, &system, &goals, plan) };
-        impact::report(&context, scenario, impact::Task::default());
+        impact::report(&context, scenario, impact::Extras::default());
         if context.is_stopped() {
             return None;
         }

@@ -73,7 +73,7 @@ impl<'a> Judge<'a> {
         let scope = &scope.sufficient_for(design).with_evidence_for(design);
         let design = &scope.narrow(design);
         let figures = self.measure(design, Task { scope, sections, screen: None });
-        let mut ruling = challenge::figures(figures, design);
+        let mut ruling = challenge::raise_doubts(figures, design);
         self.challenge_guesses(&mut ruling, design, sections);
         Judgment::new(ruling)
     }
@@ -83,7 +83,7 @@ impl<'a> Judge<'a> {
         let scope = &scope.sufficient_for(design);
         let design = &scope.narrow(design);
         let figures = self.measure(design, Task { scope, sections, screen: Some(screen) });
-        Screening::new(challenge::figures(figures, design))
+        Screening::new(challenge::raise_doubts(figures, design))
     }
 
     /// Calls back after each block of trials, from any thread.

@@ -65,7 +65,7 @@ impl Examiner<'_> {
         }
         if let Some(only) = only {
             scope.failures = Failures::Only(only.into());
-            screen = screen.with_reasons();
+            screen = screen.with_reasons().at_named_start();
         }
         self.screen(design, &scope, &screen)
     }
@@ -73,7 +73,7 @@ impl Examiner<'_> {
     /// Screens all RTOs in one failure.
     pub(super) fn screen_rtos(&self, design: &Design, only: &str, times: Times) -> Screening {
         let scope = Scope::of_rtos(&design.scenario, only);
-        self.screen(design, &scope, &Screen::new(times).with_services())
+        self.screen(design, &scope, &Screen::new(times).with_services().at_named_start())
     }
 
     fn screen(&self, design: &Design, scope: &Scope, screen: &Screen) -> Screening {
