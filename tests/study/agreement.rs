@@ -185,6 +185,23 @@ fn a_timeline_ends_with_the_exit_code_of_the_run() {
     hadr(&format!("run {CASES}/only-site.yaml --timeline 'site frankfurt'")).exits(0);
 }
 
+/// Beside a design with two sites, the outage of the only one counts, and takes 14 h on average.
+#[test]
+fn a_selected_design_has_the_verdict_that_it_has_in_its_file() {
+    let text = "{hadr: 1, places: [west, east], services: {web: {in: west, instances: 2}},
+        users: {staff: {count: 10, enter: web}}, objectives: {back: {rto: 5 min}},
+        what_if: {stretched: {services: {web: {in: [west, east]}}}}}";
+    let file = crate::support::model(text);
+    let setting = "services.web.instances=4".parse().unwrap();
+    let selected = file.variant("").unwrap();
+    let changed = selected.set("services.web.instances", 4).unwrap();
+    let with_setting = Model::parse_variant("test.yaml", text.as_bytes(), "", &[setting]).unwrap();
+    for model in [file, selected, changed, with_setting] {
+        let report = study(&model).trials(0).without_annual_estimate().run().unwrap();
+        assert_eq!(report.objectives[0].verdict, Held::Missed, "{model:?}");
+    }
+}
+
 #[test]
 fn naming_a_failure_does_not_widen_an_objective() {
     let only_site = case("only-site.yaml");

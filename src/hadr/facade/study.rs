@@ -318,7 +318,7 @@ impl<'a> Study<'a> {
         let sampling = Sampling { trial: None, ..self.options.sampling(self.threads) };
         let examiner = Examiner {
             judge: Judge::new(sampling, self.stop).on_progress(&on_progress),
-            covers_sites: self.model.designs().iter().any(|design| design.is_judged_on_sites()),
+            covers_sites: self.model.covers_sites(),
             year: self.options.year(),
             sections: self.sections,
             on_event,

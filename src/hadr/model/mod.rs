@@ -45,6 +45,10 @@ struct Source {
     /// So many settings, at the end, edit the selected design. Those before them edit the baseline.
     #[serde(default)]
     own_settings: usize,
+    /// Whether the file has variants, and one of its designs is judged on the outages of sites. All of them are then, also
+    /// when one is selected, so that it has the same verdict alone and beside the others.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    covers_sites: bool,
 }
 
 impl Model {
@@ -62,7 +66,7 @@ impl Model {
 
     /// Reads a scenario with some values changed. Only the changed scenario has to be valid.
     pub fn parse_with(name: &str, bytes: &[u8], settings: &[Setting]) -> Result<Self, Error> {
-        Self::read(name, bytes, settings, None)
+        Self::read(name, bytes, settings, None, false)
     }
 
     /// Reads one design with some values changed, as by `--variant` and `-P`. Only that design has to be valid. The
@@ -71,21 +75,34 @@ impl Model {
         if settings.is_empty() {
             return Self::parse(name, bytes)?.variant(variant);
         }
-        Self::read(
-            name,
-            bytes,
-            settings,
-            Some(Selection { variant, after_variant: settings.len(), checked: settings.len() }),
-        )
+        let selection = Selection { variant, after_variant: settings.len(), checked: settings.len() };
+        Self::read(name, bytes, settings, Some(selection), Self::file_covers_sites(name, bytes, settings))
     }
 
-    fn read(name: &str, bytes: &[u8], settings: &[Setting], only: Option<Selection<'_>>) -> Result<Self, Error> {
+    /// Returns [`Source::covers_sites`] for a file of which only one design will be read.
+    fn file_covers_sites(name: &str, bytes: &[u8], settings: &[Setting]) -> bool {
+        if hadr_scenario::variant_names(name, bytes).is_none_or(|variants| variants.is_empty()) {
+            return false;
+        }
+        // The settings need not suit the other designs.
+        let whole = Self::parse_with(name, bytes, settings).or_else(|_| Self::parse(name, bytes));
+        whole.is_ok_and(|model| model.source.covers_sites)
+    }
+
+    /// `covers_sites` counts if `only` one design is read.
+    fn read(
+        name: &str,
+        bytes: &[u8],
+        settings: &[Setting],
+        only: Option<Selection<'_>>,
+        covers_sites: bool,
+    ) -> Result<Self, Error> {
         let current = Current::new(name, bytes, settings)?;
         let names = || hadr_scenario::variant_names(&current.name, &current.bytes);
         let only =
             only.map(|only| Selection { variant: resolve(only.variant, || names().unwrap_or_default()), ..only });
         let variant = only.map(|only| only.variant);
-        let document = current.read(only).map_err(|problems| {
+        let mut document = current.read(only).map_err(|problems| {
             match variant.filter(|variant| !variant.is_empty()).and_then(|variant| Some((variant, names()?))) {
                 Some((variant, names)) if !names.iter().any(|name| same_name(name, variant)) => {
                     unknown_variant(variant, names.iter().map(String::as_str))
@@ -93,12 +110,21 @@ impl Model {
                 _ => problems.into(),
             }
         })?;
+        let designs = &mut document.designs;
+        let covers_sites = match only {
+            Some(_) => covers_sites,
+            None => designs.len() > 1 && designs.iter().any(Design::is_judged_on_sites),
+        };
+        if covers_sites {
+            designs.iter_mut().for_each(Design::cover_only_site);
+        }
         let source = Source {
             name: name.into(),
             text: hadr_core::text::decode(bytes).into_owned(),
             settings: settings.into(),
             variant: variant.map(String::from),
             own_settings: only.map_or(0, |only| only.after_variant),
+            covers_sites,
         };
         Ok(Self { source, document: Arc::new(document), selected: 0 })
     }
@@ -148,6 +174,11 @@ impl Model {
         &self.document.designs[self.selected]
     }
 
+    /// Whether its objectives cover the outage of a site, even in a design that has just one.
+    pub(crate) fn covers_sites(&self) -> bool {
+        self.source.covers_sites || self.design().is_judged_on_sites()
+    }
+
     /// Whether its result will have a table of applications.
     #[doc(hidden)]
     pub fn names_applications(&self) -> bool {
@@ -187,7 +218,11 @@ impl Model {
     pub(crate) fn reread(&self, variant: Option<&str>, settings: &[Setting]) -> Result<Self, Error> {
         let Source { name, text, .. } = &self.source;
         match variant {
-            Some(variant) => Self::parse_variant(name, text.as_bytes(), variant, settings),
+            Some(variant) if !settings.is_empty() => {
+                let selection = Selection { variant, after_variant: settings.len(), checked: settings.len() };
+                Self::read(name, text.as_bytes(), settings, Some(selection), self.source.covers_sites)
+            }
+            Some(variant) => Self::parse(name, text)?.variant(variant),
             None => Self::parse_with(name, text.as_bytes(), settings),
         }
     }
@@ -232,7 +267,11 @@ impl Model {
         let Document { mut designs, warnings } =
             Current::new(name, text.as_bytes(), &settings)?.read(Some(selection))?;
         // A document has at least one design.
-        Ok((designs.swap_remove(0), warnings))
+        let mut design = designs.swap_remove(0);
+        if self.source.covers_sites {
+            design.cover_only_site();
+        }
+        Ok((design, warnings))
     }
 
     /// Like `derive`, without the settings that the variant overrides or has no use for. Returns the others too, so
@@ -335,8 +374,8 @@ impl TryFrom<Source> for Model {
     type Error = Error;
 
     fn try_from(source: Source) -> Result<Self, Error> {
-        let Source { name, text, settings, variant, own_settings } = &source;
-        let read = |only| Self::read(name, text.as_bytes(), settings, only);
+        let Source { name, text, settings, variant, own_settings, covers_sites } = &source;
+        let read = |only| Self::read(name, text.as_bytes(), settings, only, *covers_sites);
         match variant {
             Some(variant) if *own_settings > 0 => {
                 read(Some(Selection { variant, after_variant: *own_settings, checked: *own_settings }))
