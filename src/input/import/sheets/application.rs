@@ -8,6 +8,9 @@ use hadr_core::seconds::{DAY, MINUTE};
 use hadr_core::value::Span;
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The name of the team of a list that names none.
+pub(super) const ONLY_TEAM: &str = "team";
+
 pub(super) const GUESSED_BACKUP_INTERVAL: Span = Span(DAY);
 pub(super) const GUESSED_LOG_INTERVAL: Span = Span(15.0 * MINUTE);
 
@@ -99,7 +102,7 @@ impl Application {
 
     /// The name of the people who do that.
     pub fn team(&self) -> &str {
-        self.team.as_deref().unwrap_or("team")
+        self.team.as_deref().unwrap_or(ONLY_TEAM)
     }
 
     pub fn has_failover(&self) -> bool {

@@ -1,6 +1,6 @@
 //! The teams that recover the applications: their names, and their sizes if any table states them.
 
-use super::application::Application;
+use super::application::{Application, ONLY_TEAM};
 use super::names::{key, service_name};
 use super::roles::Role;
 use super::sheet::Sheet;
@@ -23,7 +23,8 @@ pub(super) fn sizes(sheets: &[Sheet], applications: &[Application], warnings: &m
     for sheet in sheets {
         for row in &sheet.rows {
             let Some(mut cell) = sheet.cell(row, Role::TeamSize) else { continue };
-            let team = sheet.text(row, Role::Team);
+            let names_teams = sheet.columns.first(Role::Team).is_some();
+            let team = if names_teams { sheet.text(row, Role::Team) } else { ONLY_TEAM };
             match cell.count() {
                 Ok(size @ 1..) if !team.is_empty() => {
                     let known = stated.entry(key(&name(team))).or_insert(size);
