@@ -258,6 +258,19 @@ fn a_list_with_one_certain_miss_fails() {
     assert_says(&outcome.stdout, &["FAIL: ", "1 of 2 applications is late and 1 is at risk"]);
 }
 
+/// One person restores both applications, each in 3 h, and begins after a guessed 90 min.
+#[test]
+fn a_wait_for_a_team_is_certain_only_without_the_guesses() {
+    let directory = temp_dir();
+    for (rto, exit_code, headline) in
+        [("5 h", 4, "is late"), ("7 h", 5, "is at risk"), ("8 h", 0, "meet their targets")]
+    {
+        let list = format!("Application,RTO,Restore time,Team size\nERP,{rto},3 h,1\nCRM,{rto},3 h,1\n");
+        std::fs::write(directory.path().join("list.csv"), list).unwrap();
+        assert_says(&hadr_in(directory.path(), "run list.csv").exits(exit_code).stdout, &[headline]);
+    }
+}
+
 #[test]
 fn a_screening_has_no_pass() {
     let design = &baseline(&read_text(format!("{CASES}/only-site.yaml")));

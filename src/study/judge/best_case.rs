@@ -17,6 +17,7 @@ use hadr_results::{Held, Metric, Report, ServiceFigure, Verdict};
 use hadr_scenario::meaning::Aspect;
 use hadr_scenario::model::{Doubted, Person, Replication, Service};
 use hadr_scenario::{Design, KeyPath, Scenario, without_place};
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 const NO_TIME: Span = Span(0.0);
@@ -30,40 +31,56 @@ pub(super) fn add(report: &mut Report, design: &Design, judge: &Judge) {
     if failures.is_empty() || report.interrupted || !has_guesses {
         return;
     }
-    let Some(best) = without_guessed_times(design) else { return };
-    let mut screenings = Vec::new();
-    for failure in failures {
-        let scope = Scope::of_rtos(&best.scenario, failure);
-        screenings.push(judge.screen(
-            &best,
-            &scope,
-            Sections::VERDICTS,
-            &Screen::new(Times::Random).with_services().at_named_start(),
-        ));
-    }
-    if judge.is_stopped() {
-        report.interrupted = true;
-        return;
-    }
-    // By objective and service: the worst of the best cases.
-    let mut times: BTreeMap<(&str, &str), f64> = BTreeMap::new();
-    for verdict in screenings.iter().flat_map(|screening| &screening.figures().objectives) {
-        for figure in &verdict.services {
-            let time = times.entry((&verdict.name, &figure.service)).or_default();
-            *time = time.max(figure.value);
-        }
-    }
+    let Some(mut best) = without_guessed_times(design) else { return };
+    let with_stated_teams = best.clone();
+    best.scenario.people.values_mut().for_each(|person| person.count = None);
+    let times = recovery_times(&best, &failures, judge);
+    let times_with_stated_teams = LazyCell::new(|| recovery_times(&with_stated_teams, &failures, judge));
 
     let queues = Queues::of(report, design);
     let mut best_cases = BestCases::new();
     for miss in missed_rtos(report) {
         for late in miss.services.iter().filter(|figure| figure.verdict == Held::Missed) {
-            let Some(&value) = times.get(&(&*miss.name, &*late.service)) else { continue };
-            let team = if value <= miss.limit { queues.to_blame(late, miss.limit, value) } else { None };
+            let Some(value) = times.of(&miss.name, &late.service) else { continue };
+            let mut team = if value <= miss.limit { queues.to_blame(late, miss.limit, value) } else { None };
+            // A queue makes the miss certain only if it does so without the guessed times.
+            if team.is_some() && times_with_stated_teams.of(&miss.name, &late.service) <= Some(miss.limit) {
+                team = None;
+            }
             best_cases.entry(miss.name.clone()).or_default().insert(late.service.clone(), BestCase { value, team });
         }
     }
-    report.best_cases = best_cases;
+    if judge.is_stopped() {
+        report.interrupted = true;
+    } else {
+        report.best_cases = best_cases;
+    }
+}
+
+/// The longest recovery time of each service in some failures, in seconds, by objective and then by service.
+#[derive(Default)]
+struct RecoveryTimes(BTreeMap<String, BTreeMap<String, f64>>);
+
+impl RecoveryTimes {
+    fn of(&self, objective: &str, service: &str) -> Option<f64> {
+        self.0.get(objective)?.get(service).copied()
+    }
+}
+
+fn recovery_times(design: &Design, failures: &BTreeSet<&str>, judge: &Judge) -> RecoveryTimes {
+    let screen = Screen::new(Times::Random).with_services().at_named_start();
+    let mut times = RecoveryTimes::default();
+    for failure in failures {
+        let screening = judge.screen(design, &Scope::of_rtos(&design.scenario, failure), Sections::VERDICTS, &screen);
+        for verdict in screening.into_report().objectives {
+            let by_service = times.0.entry(verdict.name).or_default();
+            for figure in verdict.services {
+                let time = by_service.entry(figure.service).or_default();
+                *time = time.max(figure.value);
+            }
+        }
+    }
+    times
 }
 
 /// Adds the services that would miss a target if the times that the design requires had their former values.
@@ -108,11 +125,21 @@ fn failures_with_misses(report: &Report) -> BTreeSet<&str> {
     failures
 }
 
-/// None if it has a guessed time of a recovery that no list has, since the result would then be no best case.
+fn is_size_guessed(team: &str, design: &Design) -> bool {
+    let path = format!("people.{team}.count");
+    design.guessed().any(|guess| guess.path == path)
+}
+
+/// Returns the design with every guessed time 0, and every team of guessed size unlimited. Returns none if it has a
+/// guessed time of a recovery that no list has, since the result would then be no best case.
 fn without_guessed_times(design: &Design) -> Option<Design> {
     let mut best = design.clone();
     best.guesses.clear();
-    best.scenario.people.values_mut().for_each(|person| person.count = None);
+    for (team, people) in &mut best.scenario.people {
+        if is_size_guessed(team, design) {
+            people.count = None;
+        }
+    }
     for (marked, guess) in design.uses_of_guesses() {
         let path = KeyPath::within(&guess.path, &design.scenario);
         let is_time = guess.value.parse::<Span>().is_ok() && path.section() != "objectives";
@@ -238,7 +265,6 @@ impl<'a> Queues<'a> {
     fn of(report: &'a Report, design: &'a Design) -> Self {
         let by_service =
             |schedule: &'a Schedule| schedule.services.iter().map(|one| (one.service.as_str(), one)).collect();
-        let guessed: BTreeSet<&str> = design.guessed().map(|guess| guess.path.as_str()).collect();
         let teams = design.scenario.people.keys().map(String::as_str);
         // An outage that no RTO covers may last longer, without any queue.
         let missed: BTreeSet<&str> =
@@ -247,7 +273,7 @@ impl<'a> Queues<'a> {
         Self {
             scenario: &design.scenario,
             recoveries: schedules.map(by_service).collect(),
-            stated_teams: teams.filter(|team| !guessed.contains(&*format!("people.{team}.count"))).collect(),
+            stated_teams: teams.filter(|team| !is_size_guessed(team, design)).collect(),
         }
     }
 
