@@ -243,6 +243,11 @@ impl Application {
 }
 
 impl TargetResult {
+    /// Whether the target is missed, but may not be once the questions are answered.
+    pub fn is_at_risk(&self) -> bool {
+        self.verdict == Held::Missed && matches!(self.reservation, Some(Reservation::Question | Reservation::Guesses))
+    }
+
     /// Whether its value is within its limit, but only with a guess or a questioned cell.
     pub fn is_unproven(&self) -> bool {
         self.verdict == Held::Undecided && self.reservation != Some(Reservation::Inconclusive)

@@ -40,6 +40,7 @@ pub fn targets_csv(report: &Report) -> String {
         for (target, without_end) in [(&application.rto, "never"), (&application.rpo, "all data")] {
             record.extend(target.as_ref().map(|target| cells(target, without_end)).unwrap_or_default());
         }
+        let verdict = if application.is_at_risk() { Held::Undecided } else { verdict };
         record.extend([terms::verdict(verdict).0, main_wait(application)].map(String::from));
         record.push(conditions(application, &requirements));
         records.push(record);
@@ -93,5 +94,6 @@ fn cells(target: &TargetResult, without_end: &str) -> [String; 3] {
         Some(f64::INFINITY) => without_end.into(),
         Some(seconds) => clock(seconds, 0),
     };
-    [target.limit.map(|limit| clock(limit, 0)).unwrap_or_default(), achieved, terms::verdict(target.verdict).0.into()]
+    let verdict = if target.is_at_risk() { Held::Undecided } else { target.verdict };
+    [target.limit.map(|limit| clock(limit, 0)).unwrap_or_default(), achieved, terms::verdict(verdict).0.into()]
 }

@@ -287,6 +287,7 @@ impl EffectRow<'_> {
             }
         }
         let opening = match (worst.verdict, worst.objective.verdict) {
+            (Held::Missed, Held::Undecided) => "It may miss",
             (Held::Missed, _) => "It misses",
             // Once one failure misses an objective, the others get only a few trials. `--when` gives one of them all.
             (_, Held::Missed) => "It had too few trials to judge",
