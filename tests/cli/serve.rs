@@ -331,7 +331,7 @@ fn run_check_and_serve_take_every_list_that_import_takes() {
         assert_eq!(served.split_once("hadr: 1").unwrap().1, scenario.split_once("hadr: 1").unwrap().1, "{file}");
         assert_says(&run("check").exits(0).stdout, &[&format!("{file}: valid")]);
         assert_omits(&run("explain").exits_with_any(&[0, 4]).stdout, &[", line ", &format!("{file}:")]);
-        run("run").exits(4);
+        run("run").exits(5);
     }
     let refused = Server::of_file("apps.csv", "Application,RTO\n");
     let checked = hadr_in(refused.directory.path(), "check apps.csv").exits(3).stdout;

@@ -96,7 +96,7 @@ fn a_planned_ended_broken_or_local_copy_is_no_replica() {
         assert_read(description, "", true);
         let with_lag = sheet(&row(&format!("\"{description}\",1 min,daily")));
         assert_omits(&values(&with_lag), &["lag"]);
-        assert_eq!(study(&with_lag, "").objectives[0].verdict, Held::Missed, "{description}");
+        assert!(study(&with_lag, "").objectives[0].has_miss(), "{description}");
     }
     assert_read("Daily backup; replica planned", ",,daily", true);
     assert_read("Backups failing since March", "none", true);

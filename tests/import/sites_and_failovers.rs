@@ -41,7 +41,7 @@ fn only_what_leaves_the_site_survives_it() {
     ] {
         let imported = sheet(&format!("{header}\npay,2 days,2 days,daily,{cells}"));
         let report = study(&imported, "");
-        let is_met = |name| report.objectives.iter().find(|one| one.name == name).unwrap().verdict != Held::Missed;
+        let is_met = |name| !report.objectives.iter().find(|one| one.name == name).unwrap().has_miss();
         let found = [
             is_met("no tier (rto)"),
             is_met("no tier (rpo)"),
