@@ -317,12 +317,13 @@ fn run_check_and_serve_take_every_list_that_import_takes() {
     let picture = Vec::from_iter((0..18_000_000).map(|_| random.below(256) as u8));
     let large = crate::support::archive::with_entry(&workbook, "xl/theme/theme1.xml", &picture);
     assert!(large.len() > picture.len());
-    for (file, content) in [
-        ("apps.xlsm", &workbook[..]),
-        ("apps", &workbook),
-        ("large.xlsx", &large),
-        ("apps.txt", LIST.as_bytes()),
-        ("apps.csv", LIST.as_bytes()),
+    // The misses of the workbook depend on guesses.
+    for (file, content, exit_code) in [
+        ("apps.xlsm", &workbook[..], 5),
+        ("apps", &workbook, 5),
+        ("large.xlsx", &large, 5),
+        ("apps.txt", LIST.as_bytes(), 4),
+        ("apps.csv", LIST.as_bytes(), 4),
     ] {
         let server = Server::of_file(file, content);
         let run = |command: &str| hadr_in(server.directory.path(), &format!("{command} {file}"));
@@ -331,7 +332,7 @@ fn run_check_and_serve_take_every_list_that_import_takes() {
         assert_eq!(served.split_once("hadr: 1").unwrap().1, scenario.split_once("hadr: 1").unwrap().1, "{file}");
         assert_says(&run("check").exits(0).stdout, &[&format!("{file}: valid")]);
         assert_omits(&run("explain").exits_with_any(&[0, 4]).stdout, &[", line ", &format!("{file}:")]);
-        run("run").exits(5);
+        run("run").exits(exit_code);
     }
     let refused = Server::of_file("apps.csv", "Application,RTO\n");
     let checked = hadr_in(refused.directory.path(), "check apps.csv").exits(3).stdout;
