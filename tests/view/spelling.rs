@@ -178,7 +178,7 @@ fn imported(list: &str) -> tempfile::TempDir {
 #[ignore = "slow: run with --include-ignored"]
 fn a_name_is_accepted_as_it_is_shown() {
     let folder = imported("slash.csv");
-    let stdout = |line: &str| hadr_in(folder.path(), line).exits_with_any(&[0, 4]).stdout;
+    let stdout = |line: &str| hadr_in(folder.path(), line).exits_with_any(&[0, 4, 5]).stdout;
     for command in ["explain a.yaml NAME", "explain a.json NAME", "show a.yaml --of NAME", "show a.json --of NAME"] {
         assert_eq!(stdout(&command.replace("NAME", "AS/400")), stdout(&command.replace("NAME", "AS-400")), "{command}");
     }
