@@ -187,7 +187,7 @@ const V0_9: Release = Release {
         ("conditions.json", "run conditions.yaml", 0),
         ("storm.json", "run storm.yaml", 4),
         ("standby.json", "capacity standby.yaml --growth 20% --years 1", 0),
-        ("list.json", "run list.yaml", 4),
+        ("list.json", "run list.yaml", 5),
         ("cold.json", "run cold.yaml", 4),
     ],
 };
@@ -214,7 +214,7 @@ const V0_10: Release = Release {
         ("conditions.json", "run conditions.yaml", 0),
         ("storm.json", "run storm.yaml", 4),
         ("standby.json", "capacity standby.yaml --growth 20% --years 1", 0),
-        ("list.json", "run list.yaml", 4),
+        ("list.json", "run list.yaml", 5),
         ("cold.json", "run cold.yaml", 4),
         ("tested.json", "run tested.yaml", 4),
     ],
@@ -242,10 +242,10 @@ const V0_11: Release = Release {
         ("conditions.json", "run conditions.yaml", 0),
         ("storm.json", "run storm.yaml", 4),
         ("standby.json", "capacity standby.yaml --growth 20% --years 1", 0),
-        ("list.json", "run list.yaml", 4),
+        ("list.json", "run list.yaml", 5),
         ("tested.json", "run tested.yaml", 4),
         ("office.json", "run office.yaml", 4),
-        ("doubts.json", "run doubts.yaml", 4),
+        ("doubts.json", "run doubts.yaml", 5),
     ],
 };
 
@@ -271,10 +271,10 @@ const V0_12: Release = Release {
         ("conditions.json", "run conditions.yaml", 0),
         ("storm.json", "run storm.yaml", 4),
         ("standby.json", "capacity standby.yaml --growth 20% --years 1", 0),
-        ("list.json", "run list.yaml", 4),
+        ("list.json", "run list.yaml", 5),
         ("tested.json", "run tested.yaml", 4),
         ("office.json", "run office.yaml", 4),
-        ("doubts.json", "run doubts.yaml", 4),
+        ("doubts.json", "run doubts.yaml", 5),
     ],
 };
 
