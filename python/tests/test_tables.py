@@ -40,6 +40,8 @@ def test_the_unbounded_keys_are_those_of_the_rust_types() -> None:
     source = "".join(path.read_text() for folder in folders for path in folder.rglob("*.rs"))
     unbounded = re.findall(r'deserialize_with = "[\w:]*endless\w*".*\n\s*(?:pub\S* )?(\w+):', source)
     assert len(unbounded) == len(re.findall(r'"[\w:]*endless\w*"', source))
+    # The data of a remark has no Rust type.
+    unbounded += ["downtime", "full_copy", "loss"]
     assert set(unbounded) == _tables.UNBOUNDED
 
     # A field that is written as `null` when it has no value, and shares its name with one of those, is an exception.
