@@ -242,11 +242,11 @@ fn the_headline_tells_stated_times_from_guesses_and_queues() {
     let list = "Name,RTO,Recovery,Lag,Team,Team size
 late,1 h,61 min,1 s,A,\ntie,1 h,1 h,1 s,B,\na,6 h,3 h,1 s,Ops,1\nb,6 h,3 h,1 s,Ops,1\nc,6 h,3 h,1 s,Ops,1";
     let report = study(&sheet(list), "");
-    assert_says(&headline(&report), &["3 of 5 applications are late and 1 is at risk"]);
+    assert_says(&headline(&report), &["2 of 5 applications are late and 2 are at risk"]);
     let text = hadr::view::answer(&report, false);
     assert_omits(&text, &["*"]);
-    // The one person of Ops finishes after 4.5, 7.5 and 10.5 h.
-    assert_says(&text, &["The headline counts 2 amber rows as late."]);
+    // The one person of Ops finishes after 4.5, 7.5 and 10.5 h, and without the guessed delay after 3, 6 and 9 h.
+    assert_says(&text, &["The headline counts 1 amber row as late."]);
 
     let both = study(&sheet("Name,RTO,RPO,Recovery,Backup interval\na,1 h,1 h,2 h,daily"), "");
     assert_says(&hadr::view::answer(&both, false), &["The headline counts 1 row as both late and losing data."]);
