@@ -380,7 +380,10 @@ export class LiveHost {
     const design = this.listed?.designs[0];
     player.failures.show(design);
     player.failures.node.ariaBusy = "false";
-    if (about.is_judged || answer.early) this.showVerdicts(answer);
+    // A screening has no pass, so an objective that it leaves undecided needs no attention yet.
+    const hasVerdicts = Boolean(about.is_judged || answer.early);
+    player.failures.node.classList.toggle("screened", !hasVerdicts);
+    if (hasVerdicts) this.showVerdicts(answer);
     if (about.is_judged) {
       // Only a simulation gives the charts of a failure that the study does not list.
       const failures = player.failures.listed().filter(({ is_unlisted }) => !(is_unlisted && this.status?.is_result));
