@@ -159,7 +159,9 @@ fn released_json_keys_are_still_written_with_their_types() {
         }
         if name == "doubts.json" {
             // Its unread column is now the reason for every amber miss, in place of the queue of its team.
-            keys.extend(json_keys(&parse(&release.shared_output(&format!("{line} -P unread=null"), code)), &path));
+            // That queue is a reason only if it lasts too long without the guessed times, which takes more than 2 h.
+            let queued = format!("{line} -P unread=null -P services.stock.restore.duration=130min");
+            keys.extend(json_keys(&parse(&release.shared_output(&queued, 4)), &path));
         }
         let mut expected = json_keys(&released, &path);
         // The defaults of the release gave these to most results, which now have them only if the file asks for it.
