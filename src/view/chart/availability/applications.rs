@@ -3,10 +3,12 @@
 use super::entry::{Entry, of_groups};
 use crate::chart::estate::{tier_name, tier_title};
 use crate::chart::request::Chart;
+use hadr_core::ordering::SharedSort;
 use hadr_results::estate::{Application, applications, entered_by, is_list};
 
 impl<'a> Chart<'a> {
-    /// The worst first. None unless this is a list with a year, and `of` is at most one of its tiers.
+    /// Returns the worst application, then those with a target, then the others. Returns none unless this is a list with
+    /// a year, and `of` is at most one of its tiers.
     pub(super) fn of_applications(&self) -> Option<Vec<Entry<'a>>> {
         let report = self.report;
         if !is_list(report) {
@@ -28,7 +30,9 @@ impl<'a> Chart<'a> {
                 entries.push(entry);
             }
         }
-        (!entries.is_empty()).then_some(entries)
+        // The last rows may not fit on the slide.
+        entries.get_mut(1..)?.shared_sort_by_key(|entry| entry.limit().is_none());
+        Some(entries)
     }
 }
 

@@ -241,11 +241,7 @@ pub(super) fn of_groups(report: &Report) -> Vec<Entry<'_>> {
             entries.push(Entry::own(report, figure, Some(objective)));
         }
     }
-    // The last rows may not fit, so a target without a verdict comes before the rows that have none.
-    let rank = |entry: &Entry| {
-        let unjudged = if entry.limit().is_some() { Held::Untested } else { Held::Met };
-        entry.verdict().unwrap_or(unjudged).rank()
-    };
+    let rank = |entry: &Entry| entry.verdict().unwrap_or(Held::Met).rank();
     entries.shared_sort_by(|a, b| rank(a).cmp(&rank(b)).then(b.figure.value.total_cmp(&a.figure.value)));
     entries
 }
