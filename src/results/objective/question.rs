@@ -20,7 +20,7 @@ pub(super) const IS_DEFAULT: &str = "is_default";
 
 /// Something that the scenario leaves open, and under whose other reading a pass would be a miss.
 ///
-/// Its sentence is the `statement`, the figure after `before_figure`, how to write the `values`, and the `advice`.
+/// A question reads as its `statement`, the figure after `before_figure`, how to write the `values`, and the `advice`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct OpenQuestion {
     /// The kind, subjects, key, figure and data of the remark that the question becomes.

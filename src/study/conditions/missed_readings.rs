@@ -15,7 +15,7 @@ use hadr_results::objective::otherwise::Otherwise;
 
 #[derive(Default)]
 pub(crate) struct MissedReadings {
-    /// By objective, then by position in `Goal::readings`: the worst figure above the limit.
+    /// This map holds the worst figure above the limit, by objective and then by position in `Goal::readings`.
     worst: SortedMap<usize, SortedMap<u32, Otherwise>>,
     undecided: Vec<Undecided>,
 }
@@ -29,7 +29,7 @@ struct Undecided {
 }
 
 impl Undecided {
-    /// Its figure, if more trials put that above the limit.
+    /// Returns the figure of this reading if more trials put it above the limit.
     fn decide(&self, goal: &Goal, evidence: &Evidence) -> Option<Otherwise> {
         let system = evidence.system();
         let measure =
