@@ -14,6 +14,7 @@
 #               file states `standby`, and a service with `stateful: false` does not get the profile's `replication`.
 # server_votes  set if the cluster runs beside the service, so that a member whose process is dead keeps its vote
 # names_standbys  set if a synchronous write waits for `wait_for` particular standbys, instead of any that answer
+# mirrors_disk  set if replication copies disk blocks, so that a standby has only the writes that were flushed
 # restarts_if_isolated  the time without quorum after which a primary is replaced, even if the quorum comes back.
 #               A `managed` witness is then on the larger side of a cut.
 # promotion_is_timeout  set if its `promotion` is the timeout of clients, which only a silent failure costs them
@@ -775,6 +776,7 @@ failover:
       16 nodes: {when: {members: 16..}, detect: {noticed_after: 26.62 s}}
   drbd:
     version: DRBD 8.4
+    mirrors_disk: true
     covers: {members: 2, witnesses: 0}
     decided_by: on-call
     replication: {synchronous: {drop_after: 6 s}}

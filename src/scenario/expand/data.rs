@@ -165,6 +165,7 @@ impl Profile {
         let traits = ProductTraits {
             server_votes: product.take("server_votes").is_some(),
             names_standbys: product.take("names_standbys").is_some(),
+            mirrors_disk: product.take("mirrors_disk").is_some(),
             promotion_is_timeout: product.take("promotion_is_timeout").is_some(),
             restarts_if_isolated: take_span(product, "restarts_if_isolated"),
         };

@@ -11,6 +11,8 @@ pub struct ProductTraits {
     pub server_votes: bool,
     /// Whether a synchronous write waits for particular standbys, instead of the first that answer.
     pub names_standbys: bool,
+    /// Whether replication copies the blocks of a disk, so that a standby never has the writes in the primary's memory.
+    pub mirrors_disk: bool,
     /// Whether the `promotion` time stands for the timeout of clients. Clients wait for that timeout only if the
     /// primary fails silently.
     pub promotion_is_timeout: bool,

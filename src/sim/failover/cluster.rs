@@ -15,10 +15,9 @@ use crate::memory::refill::clone_in_place;
 use crate::memory::tracked::Tracked;
 use crate::moment::order::Clock;
 use crate::system::graph::{Id, Table};
-use crate::system::{FailoverGroup, NodeSet, Replication, Service, System};
+use crate::system::{FailoverGroup, NodeSet, Service, System};
 use hadr_core::invariants;
 use hadr_core::seconds::DAY;
-use hadr_scenario::model::Enough;
 use std::sync::Arc;
 
 /// Primaries have been writing for this many seconds when a trial starts, so an early failure meets the full lag.
@@ -327,38 +326,6 @@ impl Cluster {
         partition.seen_epoch = self.epoch;
         partition.data.is_flowing = is_flowing;
         is_outdated
-    }
-
-    /// Tracks the loss of writes that were only in memory.
-    ///
-    /// A node that restarts has only what it had flushed to disk. If it becomes the next writer, all replicas copy that
-    /// state, and the unflushed writes are lost. They survive only if a replica that has acknowledged every write has
-    /// kept running.
-    fn track_memory(&mut self, id: PartitionId) {
-        let view = self.view(id);
-        // A destroyed node is left out. It gets its data from a restore, which counts its own loss.
-        let empty = view.empty();
-        let mut stopped = view.holders_and_copies() - view.running();
-        if self.spec.rules.data.unflushed.is_finite() {
-            // A clean shutdown saves the data.
-            stopped -= view.shut_down();
-        }
-        let awaited = match (&self.spec.rules.data.replication, view.state.data.writers.last()) {
-            (Some(Replication::Synchronous { wait_for: Enough::All, .. }), Some(writer)) => {
-                view.in_sync_members(writer).without(writer)
-            }
-            _ => NodeSet::EMPTY,
-        };
-        let data = &mut self.partitions[id].data;
-        if !data.writers.is_empty() {
-            if data.restarted.includes(data.writers) && data.remembering.is_empty() {
-                data.memory_losses += 1;
-            }
-            data.restarted = NodeSet::EMPTY;
-            data.remembering = awaited;
-        }
-        data.remembering -= stopped | empty;
-        data.restarted = (data.restarted | stopped) - empty;
     }
 
     /// Sets the writers that have clients. Call it after [`Self::refresh`].

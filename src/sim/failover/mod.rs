@@ -33,6 +33,7 @@ mod replication;
 mod spec;
 mod streams;
 mod timing;
+mod unflushed;
 mod uptime;
 mod view;
 mod wait;

@@ -157,7 +157,9 @@ pub(super) struct WriteState {
     /// The replicas that have acknowledged every write, and have not stopped since. It is tracked only where writes can
     /// be unflushed.
     pub remembering: NodeSet,
-    /// How often a restarted node has become the writer while no replica was [`Self::remembering`].
+    /// The latest [`Self::writers`] that were not empty. It is tracked only where writes can be unflushed.
+    pub last_writers: NodeSet,
+    /// How often a node has become the writer without the writes that were only in memory.
     pub memory_losses: u32,
     /// The holders that are up and have their dependencies.
     pub working: NodeSet,
@@ -178,6 +180,7 @@ clone_in_place!(WriteState {
     missing,
     restarted,
     remembering,
+    last_writers,
     memory_losses,
     working,
     uptime,

@@ -348,6 +348,15 @@ impl<'a> PartitionView<'a> {
         if self.memory_losses() > 0 { self.spec.rules.data.unflushed } else { 0.0 }
     }
 
+    /// Returns the [`Self::lost_from_memory`] and the writes that never reached the primary, or 0 if no write was lost
+    /// from memory.
+    pub fn lost_with_memory(self) -> f64 {
+        if self.memory_losses() == 0 {
+            return 0.0;
+        }
+        self.lost_from_memory() + self.primary().map_or(0.0, |primary| self.log().lost(primary))
+    }
+
     /// Returns how often writes were lost because they were only in memory.
     pub(crate) fn memory_losses(self) -> u32 {
         self.state.data.memory_losses

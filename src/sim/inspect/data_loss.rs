@@ -119,12 +119,13 @@ impl WriteAccount {
         for view in partitions(service, trial) {
             let total = view.primary().map(|primary| restored + view.log().lost(primary));
             let position = *next_position;
-            of_partitions = of_partitions.max(self.record(total, next_position));
+            let mut rise = self.record(total, next_position);
             // A restart that loses unflushed writes does not show in the log, so it is counted separately.
             if view.memory_losses() > self.lost[position].restarts {
                 self.lost[position].restarts = view.memory_losses();
-                of_partitions = of_partitions.max(view.lost_from_memory());
+                rise += view.lost_from_memory();
             }
+            of_partitions = of_partitions.max(rise);
         }
 
         // The losses of a standby member are recorded too, so that they do not count as new once it becomes the

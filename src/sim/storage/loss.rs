@@ -51,7 +51,7 @@ impl Storage {
             worst.missing = worst.missing.max(loss.missing);
             worst.lost = worst.lost.max(loss.lost);
             worst.split_brain = worst.split_brain.max(loss.split_brain);
-            from_memory = from_memory.max(world.partition(group).lost_from_memory());
+            from_memory = from_memory.max(world.partition(group).lost_with_memory());
         }
         if system.is_stateless(service) {
             return DataLoss { split_brain: worst.split_brain, ..DataLoss::default() };

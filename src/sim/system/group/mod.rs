@@ -284,6 +284,11 @@ impl GroupSpec {
         self.nodes[usize::from(a)].home == self.nodes[usize::from(b)].home
     }
 
+    /// Whether a promoted standby has only the writes that the former primary had flushed to disk.
+    pub fn promotes_from_disk(&self) -> bool {
+        self.data.shared_storage || self.traits.mirrors_disk || self.standby.is_cold
+    }
+
     /// Returns the set of members that share a volume with `node`, including `node`. It is empty without shared
     /// storage.
     #[inline]
