@@ -146,6 +146,9 @@ impl FlowUsers {
     /// Sets the demand. Additional users are also sent to instances whose failure is undetected.
     #[inline]
     pub fn set_demand(&mut self, demand: f64) {
+        if !self.down.is_empty() && demand < self.demand {
+            self.shrink_undetected(demand);
+        }
         let mut increase = demand - self.demand;
         self.demand = demand;
         for cohort in &mut self.down {
@@ -155,6 +158,19 @@ impl FlowUsers {
                 increase -= misrouted;
             }
         }
+    }
+
+    /// Shrinks the cohorts at failed instances in proportion to a lower `demand`. Nobody knows of these failures yet,
+    /// so the users who stay away, as after a failure in an earlier tier, had their share of every instance.
+    fn shrink_undetected(&mut self, demand: f64) {
+        let mut available = demand;
+        for cohort in &mut self.down {
+            if matches!(cohort.cause, DownCause::Undetected { .. } | DownCause::Retrying { .. }) {
+                cohort.amount *= demand / self.demand;
+                available -= cohort.amount;
+            }
+        }
+        self.served = self.served.min(available.max(0.0));
     }
 
     /// Applies a drop in demand. The drop removes waiting users first, then users who are down, and served users last.
@@ -202,12 +218,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_undetected_failure_outlasts_a_dip_in_demand() {
+    fn an_undetected_failure_keeps_its_share_in_a_dip_in_demand() {
         let cohort = DownCohort { amount: 250.0, cause: DownCause::Undetected { instance: 0, share: 0.25 } };
         let mut flow = FlowUsers { demand: 1000.0, served: 750.0, down: [cohort].into(), ..FlowUsers::default() };
         flow.set_demand(500.0);
         flow.served = flow.trim_to_demand();
-        assert_eq!((flow.served, flow.total_down()), (500.0, 0.0));
+        assert_eq!((flow.served, flow.total_down()), (375.0, 125.0));
         flow.set_demand(1000.0);
         assert_eq!((flow.trim_to_demand(), flow.total_down()), (750.0, 250.0));
     }
