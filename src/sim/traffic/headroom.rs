@@ -2,7 +2,7 @@
 
 use super::context::{Context, NEGLIGIBLE};
 use super::demand::Demand;
-use super::pool::Pools;
+use super::pool::{Cell, Pools};
 use super::view::Views;
 use crate::system::graph::{FlowId, PoolId, SpillOver};
 
@@ -28,8 +28,12 @@ fn would_overload(id: PoolId, factor: impl Fn(FlowId) -> f64, pools: &Pools, vie
     if pool.serves_overload() && !cx.graph.is_consumer(id) {
         return false;
     }
+    // As users come and go, an instance of a sticky pool that has less than its share regains it.
+    let sessions = |flow: FlowId, cell: &Cell| {
+        if pool.sticky { cell.sessions.max(pools.flows[flow].served * cell.share) } else { cell.sessions }
+    };
     pool.classes.iter().enumerate().any(|(class, spec)| {
-        let load = pools.per_instance(pool, class, views, cx.graph, |flow, cell| cell.sessions * factor(flow));
+        let load = pools.per_instance(pool, class, views, cx.graph, |flow, cell| sessions(flow, cell) * factor(flow));
         load > pool.capacity * spec.size + NEGLIGIBLE
     })
 }

@@ -78,7 +78,7 @@ impl Trial<'_> {
             }
             Injection::Demand(step) => {
                 self.serve.step_demand(step, clock.now, system);
-                self.traffic.step_demand(step, clock, system);
+                self.traffic.step_demand(step, clock, system, &stages!(self));
             }
             Injection::HoldDown(instance) => self.health.hold_down(instance),
             Injection::FollowDemand => {}

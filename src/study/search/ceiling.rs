@@ -23,12 +23,13 @@ pub(crate) struct Ceiling {
 
 impl Ceiling {
     /// Returns the ceiling of a case, or `None` if demand can change the course of its trial: by autoscaling, backlogs,
-    /// spill-over, a saturated link or users who cannot sign in. For example, an autoscaled pool is smallest just
-    /// before a peak.
+    /// spill-over, sticky sessions, a saturated link or users who cannot sign in. For example, an autoscaled pool is
+    /// smallest just before a peak, and a repaired sticky server has users to lose again only after demand has risen.
     pub fn of(case: &Case, calendar: &Calendar, study: &FailureStudy) -> Option<Self> {
         let system = study.context.system;
         let changes_course = system.has_bandwidths
             || system.graph.groups_with_sign_in_needs.iter().any(|group| system.graph.profiled.contains(group))
+            || system.graph.profiled.iter().any(|&group| system.graph.groups[group].has_sticky_sessions)
             || system.graph.pools.iter().any(|pool| pool.spill_over.is_some());
         if changes_course
             || study.baseline.is_some()

@@ -315,7 +315,9 @@ fn check_safety(trial: &mut Trial, sequence: &Sequence, script: &Script) -> Resu
         waivers.push(match () {
             () if is_destroyed => Waiver::NoDataLeft,
             () if is_scripted || is_forced => Waiver::Forced,
-            () if promotes_unawaited_replicas(group) && seconds <= from_memory + DEFAULT_LAG * failures.len() as f64 + 1e-3 => {
+            () if promotes_unawaited_replicas(group)
+                && seconds <= from_memory + DEFAULT_LAG * failures.len() as f64 + 1e-3 =>
+            {
                 Waiver::WriteQuorumLost
             }
             () if seconds <= from_memory => Waiver::Unflushed,

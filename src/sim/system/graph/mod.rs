@@ -185,6 +185,8 @@ pub struct UserGroupSpec {
     pub profile: Option<Profile>,
     /// Whether a profile or an incident changes its demand.
     pub varies: bool,
+    /// Whether any pool on its paths is sticky, so that the load of an instance depends on the earlier demand.
+    pub has_sticky_sessions: bool,
     pub backlog: Option<BacklogId>,
     /// The entry point, then the dependencies of the users themselves.
     pub entries: Ids<EntryId>,

@@ -86,6 +86,28 @@ impl Profile {
         time - time % WEEK + self.segment(time).end
     }
 
+    /// Returns the share of the users at `from` who are still there at `to`, if each fall in demand takes the same
+    /// share of old and new users. Levels count as at least `min_level`.
+    pub fn remaining_share(&self, from: f64, to: f64, min_level: f64) -> f64 {
+        let until = |end: f64| {
+            let mut share = 1.0;
+            let mut time = from;
+            while self.next_step(time) <= end {
+                let next = self.next_step(time);
+                share *= (self.level(next).max(min_level) / self.level(time).max(min_level)).min(1.0);
+                time = next;
+            }
+            share
+        };
+        let weeks = ((to - from) / WEEK).floor();
+        let mut share = until(to - weeks * WEEK);
+        if weeks > 0.0 {
+            let weekly = until(from + WEEK);
+            share *= std::iter::repeat_n(weekly, weeks as usize).product::<f64>();
+        }
+        share
+    }
+
     /// Returns the start of the week's first peak after time 0, or `None` if demand is constant.
     pub fn peak_time(&self) -> Option<f64> {
         let peak = self.peak();

@@ -154,7 +154,7 @@ impl Traffic {
         // A step of demand that had no event of its own lies in the past. So it is applied before the changes of this
         // instant, such as a lockout.
         if self.demand.valid_until <= clock.now {
-            self.follow_profiles(clock.now, cx.graph);
+            self.follow_profiles(clock.now, cx);
         }
         self.collect_changes(clock.now, cx);
         if !clock.ramps.active.is_empty() {
