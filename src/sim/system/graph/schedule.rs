@@ -90,6 +90,26 @@ impl CohortSchedule {
         let next_step = self.steps.get(next).map_or(f64::INFINITY, |step| start + step.delay);
         CohortProgress { remaining, next_step }
     }
+
+    /// Returns the [`Self::progress`] of clients who back off after each of so many failed `attempts`. `start` is the
+    /// last timeout of the quickest clients. Each client keeps its delay, so the others fall further behind each time.
+    #[inline]
+    pub fn progress_after(&self, attempts: u32, start: f64, now: f64, cohorts: Option<u8>) -> CohortProgress {
+        if attempts <= 1 {
+            return self.progress(start, now, cohorts);
+        }
+        let first = self.first_delay();
+        let time = |step: &Step| start + first + f64::from(attempts) * (step.delay - first);
+        let done = self.steps.partition_point(|step| time(step) <= now);
+        let remaining = done.checked_sub(1).map_or(1.0, |last| self.steps[last].remaining);
+        CohortProgress { remaining, next_step: self.steps.get(done).map_or(f64::INFINITY, time) }
+    }
+
+    /// Returns the seconds until the first cohort acts.
+    #[inline]
+    pub fn first_delay(&self) -> f64 {
+        self.steps[0].delay
+    }
 }
 
 impl Step {

@@ -80,14 +80,21 @@ pub(in crate::traffic) enum DownCause {
     /// Their instance has failed, and is still sent this share of the demand.
     Undetected { instance: Instance, share: f64 },
     /// Their clients time out at `timeout_at`, and then follow the retry schedule. `remaining` is the share of the
-    /// original cohort that has not retried yet.
-    Retrying { timeout_at: f64, next_step: f64, remaining: f64 },
+    /// original cohort that has not retried yet. They have made so many failed `attempts`, the first at `instance`.
+    Retrying { instance: Instance, attempts: u32, timeout_at: f64, next_step: f64, remaining: f64 },
     /// They still use the address of a former primary.
     StaleAddress(Expiry),
     /// Their requests are bound to something that cannot serve them.
     Blocked(RequestObstacle),
     /// They have no session, and a sign-in dependency is unavailable.
     LockedOut,
+}
+
+impl DownCause {
+    /// Returns the cause for clients who begin `now` to wait for a timeout.
+    pub fn retrying(instance: Instance, attempts: u32, timeout_at: f64, now: f64) -> Self {
+        Self::Retrying { instance, attempts, timeout_at, next_step: now, remaining: 1.0 }
+    }
 }
 
 impl DownCohort {

@@ -7,6 +7,7 @@
 
 mod monitor;
 mod replicated;
+mod retries;
 
 use super::context::Context;
 use crate::memory::refill::clone_in_place;

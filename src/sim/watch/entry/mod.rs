@@ -8,9 +8,11 @@
 //! to return the users whom a check has moved, they stay away until its step, or until the routes that they use fail
 //! too.
 //!
-//! `manual.rs` has what people see and change, and `withdrawal.rs` takes routes out of use although they work.
+//! `manual.rs` has what people see and change, `search.rs` the clients who try one route after another, and
+//! `withdrawal.rs` takes routes out of use although they work.
 
 mod manual;
+mod search;
 mod withdrawal;
 
 use super::check::Checks;
@@ -25,6 +27,7 @@ use crate::serve::{Outages, Serve};
 use crate::system::graph::{IdSet, PoolId, RouteSpec, Table, UserGroupId};
 use crate::system::{CheckSpec, Service, Site, System, UserGroup, UsersSpec, Via};
 use hadr_core::event::{EventKind, Route, Subject};
+use search::Search;
 use smallvec::SmallVec;
 use std::sync::Arc;
 
@@ -81,12 +84,21 @@ struct EntryState {
     /// Whether a route that users have left stays unused when it recovers.
     stays_after_recovery: bool,
     health_source: HealthSource,
+    searches: Vec<Search>,
+    /// The number of attempts in which the clients have failed whom the last change of the shares has moved. It is at
+    /// most 1 unless that change has come from a search.
+    attempts: u32,
 }
 
 /// A derived `Clone` would copy item by item, which is several times slower.
 impl Clone for EntryState {
     fn clone(&self) -> Self {
-        Self { beliefs: SmallVec::from(&self.beliefs[..]), shares: SmallVec::from(&self.shares[..]), ..*self }
+        Self {
+            beliefs: SmallVec::from(&self.beliefs[..]),
+            shares: SmallVec::from(&self.shares[..]),
+            searches: self.searches.clone(),
+            ..*self
+        }
     }
 }
 
@@ -138,6 +150,8 @@ impl Entries {
                     are_shares_current: false,
                     stays_after_recovery,
                     health_source,
+                    searches: Vec::new(),
+                    attempts: 0,
                 });
             }
         }
@@ -165,6 +179,7 @@ impl Entries {
             let entries = self.states[group].iter_mut().zip(system.graph.entry_routes(group));
             for (state, routes) in entries.filter(|(_, routes)| routes.len() > 1) {
                 state.beliefs.fill(RouteBelief::HEALTHY);
+                state.searches.clear();
                 let healthy = state.true_health(routes, users.site, outages);
                 state.beliefs = healthy
                     .into_iter()
@@ -194,6 +209,11 @@ impl Entries {
         &self.states[UserGroupId(user_group)][entry].shares
     }
 
+    /// Returns the number of attempts in which the users have failed whom the current [`Self::shares`] move.
+    pub(crate) fn attempts(&self, user_group: UserGroup, entry: usize) -> u32 {
+        self.states[UserGroupId(user_group)][entry].attempts
+    }
+
     /// Returns the user groups with an entry whose routes are all down. May contain duplicates.
     pub(crate) fn stranded(&self) -> &[UserGroupId] {
         &self.stranded
@@ -215,9 +235,13 @@ impl Entries {
 
     /// Cancels every pending change of the known health of a route. The next update of its user group starts it again.
     pub(crate) fn cancel_detections(&mut self) {
-        let beliefs = self.states.iter_mut().flatten().flat_map(|state| &mut state.beliefs);
-        for belief in beliefs {
-            belief.due = NEVER;
+        for state in self.states.iter_mut().flatten() {
+            for belief in &mut state.beliefs {
+                belief.due = NEVER;
+            }
+            for search in &mut state.searches {
+                search.due = f64::NEG_INFINITY;
+            }
         }
     }
 
@@ -318,8 +342,14 @@ impl Entries {
                 route_health = state.health_in_outage(routes, users.site, outages);
             }
             state.update_beliefs(&route_health, group, routes, clock, outages);
+            let attempts = if state.searches.is_empty() {
+                0
+            } else {
+                state.continue_searches(&route_health, group, routes, clock, outages)
+            };
             let have_shares_changed = state.update_shares(routes);
             if have_shares_changed {
+                state.attempts = attempts;
                 self.changed.push(group.0);
                 clock.log_event(|| {
                     EventKind::Routed { routes: state.used_routes(routes, system, serve) }
@@ -421,6 +451,10 @@ impl EntryState {
                 belief.change_to(is_healthy, delay, group, clock, outages.system);
             }
             self.are_shares_current &= belief.is_healthy == was_healthy;
+            let is_given_up = was_healthy && !belief.is_healthy && self.shares[position] > 0.0;
+            if is_given_up && routes.len() > 2 && matches!(users.via, Via::Client { .. }) {
+                self.searches.push(Search::new(position, self.shares[position], clock.now));
+            }
         }
     }
 
@@ -459,10 +493,16 @@ impl EntryState {
             return false;
         }
         self.are_shares_current = true;
-        let Some(shares) = self.due_shares(routes) else {
+        let Some(mut shares) = self.due_shares(routes) else {
             return false;
         };
+        if !self.searches.is_empty() {
+            self.hold_back_searches(&mut shares);
+        }
         let has_changed = shares != self.shares;
+        if has_changed {
+            self.attempts = 0;
+        }
         self.shares = shares;
         has_changed
     }
