@@ -10,6 +10,13 @@ pub fn figure(report: &Report, when: &str, of: &str, metric: Metric) -> f64 {
     checked_value(report, when, of, metric, None)
 }
 
+/// The downtime of all users of a group together, in seconds. Fails if they have none.
+#[track_caller]
+pub fn total_downtime(report: &Report, when: &str, users: &str) -> f64 {
+    let waits = report.rows.iter().filter(|row| row.when == when && row.of == users && row.metric == Metric::Waiting);
+    waits.map(|row| row.value).reduce(|sum, wait| sum + wait).expect("the users wait")
+}
+
 /// The part of a user group's annual unavailability that is due to planned maintenance.
 #[track_caller]
 pub fn planned_unavailability(report: &Report, users: &str) -> f64 {
