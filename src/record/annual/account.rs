@@ -4,7 +4,7 @@
 //! feature. An outage has an [`Account`] for each measure. Downtime first *accrues* there, and is later *booked* in the
 //! totals of the trial under the account's *cause*, which is a set of failed components.
 
-use super::attribution::{Cause, Damage, RecentCauses, aftermath, drains, is_planned};
+use super::attribution::{Cause, Damage, RecentCauses, aftermath, drains, is_past_maintenance, is_planned};
 use super::cut_set::Components;
 use super::measure::DowntimeMeasure;
 use super::planned::{Change, Planned, PlannedMoves};
@@ -100,6 +100,9 @@ impl Account {
     ///
     /// `down` are the failures and the maintenance on the users' path. Afterwards, it includes maintenance only if that
     /// has caused some of the outage.
+    ///
+    /// Maintenance that has ended sessions during a lockout stays a cause after its end. The users then wait only for
+    /// the repair of their sign-in dependency, so that time is not planned.
     pub fn update_planned(
         &mut self,
         group: UserGroup,
@@ -111,6 +114,11 @@ impl Account {
     ) {
         let is_new = self.share == 0.0;
         let has_risen = is_new || share > self.share_after + NEGLIGIBLE_SHARE;
+        let mut ended = Components::new();
+        if is_planned(down) && trial.traffic.is_locked_out(group, trial.system, &trial.stages()) {
+            ended.extend(down.iter().copied().filter(|&cause| is_past_maintenance(cause, trial)));
+            down.retain(|cause| !ended.contains(cause));
+        }
         // If more users are affected although nothing is down or lost, a drain for maintenance may be the cause.
         if down.is_empty() && has_risen && !lacks_data {
             down.extend(drains(trial));
@@ -124,6 +132,10 @@ impl Account {
         }
         if !self.planned.is_involved() {
             down.retain(|cause| !matches!(cause, Component::Maintenance(_)));
+        }
+        if !ended.is_empty() {
+            down.extend(ended);
+            down.sort_unstable();
         }
     }
 

@@ -120,6 +120,12 @@ pub(super) fn is_planned(causes: &[Component]) -> bool {
     causes.iter().any(|component| matches!(component, Component::Maintenance(_)))
 }
 
+/// Whether a cause is the maintenance of an instance that is back in service.
+pub(super) fn is_past_maintenance(cause: Component, trial: &Trial) -> bool {
+    let Component::Maintenance(instance) = cause else { return false };
+    trial.health.up(instance) && !trial.health.is_drained(instance)
+}
+
 /// Returns the maintenance that can interrupt users now although nothing is down: each drain that has just begun, or
 /// whose switchover is under way.
 pub(super) fn drains(trial: &Trial) -> Vec<Component> {

@@ -516,7 +516,7 @@ impl<'a> PartitionView<'a> {
             return true;
         }
         let acknowledgers = self.acknowledgers(primary);
-        let awaited = self.in_sync_members(primary).without(primary);
+        let awaited = self.in_sync_members(primary).without(primary) - self.departed(primary);
         if !self.is_write_quorum(acknowledgers) {
             return false;
         }
@@ -530,6 +530,15 @@ impl<'a> PartitionView<'a> {
                     || (self.can_spare(awaited - acknowledgers, awaited, count) && self.may_drop_at_once(primary))
             }
         }
+    }
+
+    /// Returns the nodes that have shut down, and that a primary drops in the same instant. Writes do not wait for that
+    /// decision, since even an interruption of no length would end the users' sessions.
+    fn departed(self, primary: NodeId) -> NodeSet {
+        let shut_down = self.shut_down();
+        // With fencing, the primary has to fence them first.
+        let has_fencing = self.spec.rules.promotion.fencing.is_some();
+        if !shut_down.is_empty() && !has_fencing && self.has_authority(primary) { shut_down } else { NodeSet::EMPTY }
     }
 
     /// Returns whether a write gets `count` acknowledgments from the `awaited` replicas, although some of them are

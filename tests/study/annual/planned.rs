@@ -185,3 +185,31 @@ fn a_negligible_planned_part_needs_no_precision_of_its_own() {
     assert!(0.0 < planned(&report) && planned(&report) < 1e-6);
     assert_eq!(super::caveats(&report), []);
 }
+
+/// The weekly switchover meets an outage of `identity` one time in ten, and users are then locked out for its remaining
+/// 10 h. Only the 11 min for which the former primary is out of service are planned, and the 5 s of any other switchover.
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn a_switchover_during_a_lockout_is_a_cause_but_the_wait_after_it_is_not_planned() {
+    let text = "hadr: 1
+services:
+  db: {instances: 2, failures: {}, failover: {replication: synchronous, witness: managed}}
+  identity: {mtbf: 90 h, mttr: 10 h}
+users: {u: {count: 100, enter: db, needs: {identity: {only: sign_in}}}}
+maintenance: {patching: {of: db, every: 1 week, duration: 10 min}}
+study: {year: {precision: 5%}}";
+    let report = Study::new(&crate::support::model(text)).seed(1).trials(1).threads(1).run().expect("a report");
+    let (cause, share) = cut_sets(&report, "u", None).into_iter().find(|(name, _)| *name != PLANNED).unwrap();
+    assert_says(cause, &["identity", "planned work on db"]);
+    assert_near!(share, 0.1 * 10.0 / WEEK, Relative(0.1));
+    assert_near!(planned(&report), (0.1 * 660.0 + 0.9 * 5.0) / 3600.0 / WEEK, Relative(0.1));
+}
+
+/// The switchover costs 5 s, and 100 users then sign in within 100 s, after 50 s on average. The replica's turn costs nothing.
+#[test]
+fn the_shutdown_of_a_synchronous_replica_ends_no_session() {
+    let services = "web: {instances: 2, failures: {}, sign_in_rate_each: 1 user/s,
+        failover: {replication: synchronous, witness: managed}}";
+    let report = frequent(services, "maintenance: {patching: {of: web, every: 1 week, duration: 10 min}}");
+    assert_near!(planned(&report), (5.0 + 50.0) / 3600.0 / WEEK, Relative(0.02));
+}
