@@ -13,6 +13,8 @@ use hadr::{Model, Study};
 use hadr_core::seconds::{DAY, YEAR};
 use hadr_results::failure::failure_name::FailureName;
 use hadr_results::figure::cut_set::{Cause, CauseKind};
+use hadr_sim::system::System;
+use hadr_sim::system::graph::Profile;
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 
@@ -36,7 +38,9 @@ fn charges<'r>(
 
 /// The seconds a year that the failures of a service, place or link cost a user, each at its worst start.
 /// None if mean times do not tell: a long repair outlasts a `tolerate`, or a failure is gray or has no listed rate.
-fn cost_of_failures(report: &Report, users: &str, subject: &str) -> Option<f64> {
+///
+/// Annual downtime is relative to the mean demand, which is at least `mean_level` times the peak.
+fn cost_of_failures(report: &Report, users: &str, subject: &str, mean_level: f64) -> Option<f64> {
     let rows = || report.rows.iter().filter(|row| row.of == users && row.feature.is_none());
     let size = rows().find(|row| row.metric == Metric::Count)?.value;
     let mut by_failure: BTreeMap<&str, f64> = BTreeMap::new();
@@ -47,8 +51,13 @@ fn cost_of_failures(report: &Report, users: &str, subject: &str) -> Option<f64> 
             return None;
         }
         let Some(rate) = occurrence.per_year else { continue };
-        let waits = rows().filter(|row| row.metric == Metric::Waiting && row.when == loss.name);
-        let cost = rate * f64::from(loss.any_of) * waits.map(|row| row.value).sum::<f64>() / size;
+        let total = |metric| -> f64 {
+            rows().filter(|row| row.metric == metric && row.when == loss.name).map(|row| row.value).sum()
+        };
+        // An outage that outlasts the peak meets less demand, but costs the average user no more than its duration.
+        let at_peak = total(Metric::Waiting) / size;
+        let seconds = at_peak.max((at_peak / mean_level).min(total(Metric::TimeToRecover)));
+        let cost = rate * f64::from(loss.any_of) * seconds;
         let worst = by_failure.entry(usual).or_default();
         *worst = worst.max(cost);
     }
@@ -56,7 +65,7 @@ fn cost_of_failures(report: &Report, users: &str, subject: &str) -> Option<f64> 
 }
 
 /// The entries that break the first rule and, if the design `returns` to its first state, the second.
-fn faults(report: &Report, returns: bool) -> Vec<String> {
+fn faults(report: &Report, returns: bool, mean_level: f64) -> Vec<String> {
     let mut faults = Vec::new();
     for risk in &report.data_risks {
         if risk.causes.iter().any(|cause| cause.cut_set.0.is_empty() && cause.per_year > MINOR * risk.per_year) {
@@ -77,7 +86,8 @@ fn faults(report: &Report, returns: bool) -> Vec<String> {
                         count: 1,
                     },
                 ] if feature.is_none() => {
-                    let cost = cost_of_failures(report, users, subject).filter(|cost| returns && seconds > 2.0 * cost);
+                    let cost = cost_of_failures(report, users, subject, mean_level)
+                        .filter(|cost| returns && seconds > 2.0 * cost);
                     faults.extend(
                         cost.map(|cost| format!("{users}: {subject} has {seconds:.1} s, and costs {cost:.1} s")),
                     );
@@ -92,7 +102,12 @@ fn faults(report: &Report, returns: bool) -> Vec<String> {
 /// The estimate is first made roughly. A minor cause is then uncertain by a factor of two, so a fault must remain in a
 /// precise one.
 fn confirmed_faults(model: &Model, returns: bool) -> Vec<String> {
-    let at = |precision: &str| faults(&estimate(&model.set("study.year.precision", precision).unwrap()), returns);
+    let system = System::new(&model.design().scenario);
+    let profiles = system.graph.groups.iter().filter_map(|group| group.profile.as_ref());
+    let mean_level = profiles.map(Profile::mean).fold(1.0, f64::min);
+    let at = |precision: &str| {
+        faults(&estimate(&model.set("study.year.precision", precision).unwrap()), returns, mean_level)
+    };
     if at("20%").is_empty() { Vec::new() } else { at("5%") }
 }
 
@@ -193,7 +208,7 @@ fn downtime_is_charged_to_the_failures_without_which_it_would_not_occur() {
         let causes = super::cut_sets(&report, "staff", None);
         let charged = causes.iter().find(|(known, _)| *known == cause).unwrap_or_else(|| panic!("{name}: {causes:?}"));
         assert_near!(charged.1 * YEAR, seconds, Relative(0.25), "{name}: {causes:?}");
-        assert_eq!(faults(&report, false), [""; 0], "{name}");
+        assert_eq!(faults(&report, false, 1.0), [""; 0], "{name}");
     }
 }
 
@@ -204,12 +219,12 @@ fn a_lasting_state_is_charged_to_the_failures_that_began_it() {
     let report = estimate(&model(&fixture("paired-pools-cut")));
     let causes = super::cut_sets(&report, "north staff", Some("full service"));
     assert_eq!(causes[0].0, "sql@north and link wan", "{causes:?}");
-    assert_eq!(faults(&report, false), [""; 0]);
+    assert_eq!(faults(&report, false, 1.0), [""; 0]);
 
     let report = estimate(&model(&fixture("lost-writes-cause")));
     let risk = report.data_risks.iter().find(|risk| risk.per_year > 0.0).expect("lost writes");
     assert_says(&risk.causes[0].because, &["san@"]);
-    assert_eq!(faults(&report, false), [""; 0]);
+    assert_eq!(faults(&report, false, 1.0), [""; 0]);
 }
 
 /// The last failure of each outage would not cause it by itself.
