@@ -228,7 +228,7 @@ fn compare(design: &Tree, random: &mut Random, ask: impl FnOnce() -> Result<Repo
             }
             compare_verdict(verdict, objective, design)?;
         }
-        verdicts.push(verdict.verdict);
+        verdicts.push(product::as_simulated(verdict));
     }
     slight_miss.map_or(Ok(verdicts), |fault| Err(fault.into()))
 }

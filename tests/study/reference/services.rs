@@ -49,6 +49,9 @@ fn a_service_is_down_for_as_long_as_the_users_of_its_caller_sampled() {
 #[test]
 fn a_service_without_load_is_down_for_as_long_as_users_would_be_sampled() {
     Check::new("idle-service", "run --trials 0", 40).run(without_limits, |design, random| {
+        // Users would report a hidden failure, which a service without load must leave to its test.
+        let unreported = "services.front.reported_after: 10 years, services.orders.reported_after: 10 years";
+        let design = &if design.has_key("tested") { design.with(unreported) } else { design.clone() };
         let service = one_service(design, random);
         let entering = |entry: &str| {
             design.with(&format!(
