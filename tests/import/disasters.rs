@@ -165,6 +165,20 @@ fn a_time_to_restore_that_nothing_uses_is_a_doubt() {
 }
 
 #[test]
+fn a_screen_without_room_for_the_disasters_has_the_table_once() {
+    let list = "Application,RTO,RPO,Recovery time,Depends on,Site,DR site,Loss per hour
+Billing and collections,4 h,24 h,26 h,TBD,Manchester North,Leeds,£5000
+Customer Portal,4 h,15 min,30 min,,York,Leeds,£1000
+Database,24 h,24 h,8.25 h,,Leeds,York,£200";
+    let answer = hadr::view::answer(&study(&sheet(list), ""), false);
+    assert_eq!(answer.matches("APPLICATIONS").count(), 1, "{answer}");
+    assert_says(
+        &answer,
+        &["£137,500", "in Manchester North for Billing and collections; in York for Customer Portal."],
+    );
+}
+
+#[test]
 #[ignore = "slow: run with --include-ignored"]
 fn every_row_keeps_its_name_on_a_narrow_screen() {
     let bytes = std::fs::read(path("disasters/hospital.xlsx")).unwrap();

@@ -23,6 +23,8 @@ pub(crate) const NAMED: usize = 4;
 const TIER_COLUMN: usize = 2;
 /// On a screen, a time of at least this many days is given in days, and a shorter one in hours.
 const LEAST_DAYS: f64 = 4.0;
+/// The index of the column of disasters, which becomes a note if a narrow table has no room for it.
+const SITE_COLUMN: usize = 8;
 /// The index of the column "main wait", which a narrow table drops first.
 const WAIT_COLUMN: usize = 9;
 /// The headings of a recovery time and its target, of a data loss and its target, and of the main wait, in every view.
@@ -63,7 +65,26 @@ pub(crate) fn table(applications: &[Application], headline: &Headline, rows: usi
     for line in legend(applications).into_iter().chain(how_counted(applications)) {
         table.note(&line);
     }
-    table.narrowed(detail.width(), &[WAIT_COLUMN, TIER_COLUMN])
+    let mut table = table.narrowed(detail.width(), &[WAIT_COLUMN, TIER_COLUMN]);
+    if !table.is_one_band(detail.width()) {
+        table.clear(SITE_COLUMN);
+        if let Some(note) = worst_sites(shown) {
+            table.note(&note);
+        }
+    }
+    table
+}
+
+/// Names the worst site of the applications, in place of its column. Returns `None` if only one site is lost.
+fn worst_sites(applications: &[Application]) -> Option<String> {
+    let mut by_site: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for application in applications {
+        if let Some(site) = &application.site {
+            by_site.entry(site).or_default().push(application.label());
+        }
+    }
+    let clauses = Vec::from_iter(by_site.iter().map(|(site, names)| format!("{site} for {}", some_of(names, NAMED))));
+    (!clauses.is_empty()).then(|| one_line(&format!("The worst disaster is in {}.", clauses.join("; in "))))
 }
 
 /// Explains the counts in the headline where they differ from what the rows suggest. Returns `None` if they do not.

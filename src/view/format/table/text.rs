@@ -101,7 +101,14 @@ impl Table {
         self
     }
 
-    fn clear(&mut self, column: usize) {
+    /// Whether all columns can stand side by side, so that the rows are not repeated in a second band.
+    pub fn is_one_band(&self, width: usize) -> bool {
+        let floor = if self.name_column() == 0 { TIGHT } else { CRAMPED };
+        self.least_width(&self.shown_columns(), floor) <= width
+    }
+
+    /// Empties a column, which is then not shown.
+    pub fn clear(&mut self, column: usize) {
         for cell in self.rows.iter_mut().filter_map(|row| row.cells.get_mut(column)) {
             *cell = Cell::default();
         }
@@ -133,8 +140,7 @@ impl Table {
 
     /// Divides the columns into bands that each fit the width. Every band begins with the names of the rows.
     fn bands(&self, width: usize) -> Vec<Vec<SizedColumn>> {
-        let floor = if self.name_column() == 0 { TIGHT } else { CRAMPED };
-        if self.least_width(&self.shown_columns(), floor) <= width {
+        if self.is_one_band(width) {
             return vec![self.band(&self.shown_columns(), width)];
         }
         let mut bands = Vec::new();
