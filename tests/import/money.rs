@@ -1,9 +1,9 @@
 //! A column of the loss per hour gives the loss of each application, and ranks gaps and fixes.
 
 use super::support::{Results, assert_warns, imported, model, sheet, study, try_import};
-use crate::support::{assert_omits, assert_says};
+use crate::support::{MustReplace, assert_omits, assert_says};
 use hadr::{Inquiry, Study, view};
-use hadr_results::estate::{Headline, applications, missing_targets};
+use hadr_results::estate::{Headline, applications, missing_targets, saved_loss};
 
 fn rate(imported: &hadr::import::Imported) -> Option<String> {
     model(imported).design().scenario.services["a"].details.get("loss_per_hour").cloned()
@@ -80,6 +80,52 @@ punctual,1,9 h,,1 h,backup,E,£1000";
     );
     let sentence = "The loss is up to £2,965 plus £1 an hour without end if prod is destroyed.";
     assert_eq!(Headline::of(&report, &all).loss_sentence().unwrap(), sentence);
+}
+
+/// Each application has its own team, and is back 90 min later than its work takes.
+const TWO_SITES: &str = "Name,RTO,RPO,Recovery time,Team,Site,DR site,Loss per hour
+Ledger,9 h,24 h,5 h,A,Leeds,York,£1000
+Portal,9 h,24 h,4 h,B,York,Leeds,£100
+Wiki,9 h,24 h,3 h,C,York,Leeds,£10";
+
+#[test]
+fn a_saving_is_that_of_one_disaster() {
+    let before = applications(&study(&sheet(TWO_SITES), ""));
+    let faster = TWO_SITES.must_replace("5 h,A", "3 h,A");
+    for (list, saved, clause) in [
+        (TWO_SITES.must_replace("Ledger,9 h", "Ledger,"), 0.0, None),
+        (faster.must_replace("4 h,B", "1 h,B"), 2000.0, Some("the loss falls by £2,000 if Leeds is destroyed")),
+        (
+            faster.must_replace("4 h,B", "34 h,B"),
+            -3000.0,
+            Some("the loss falls by £2,000 if Leeds is destroyed, but rises by £3,000 if York is destroyed"),
+        ),
+        // What Wiki loses in its further hour is not known, so neither is the saving in York.
+        (
+            TWO_SITES.must_replace("4 h,B", "1 h,B").must_replace("3 h,C,York,Leeds,£10", "4 h,C,York,Leeds,much"),
+            0.0,
+            None,
+        ),
+    ] {
+        let report = study(&sheet(&list), "");
+        let after = applications(&report);
+        assert_eq!(saved_loss(&before, &after), Some(saved), "{list}");
+        assert_eq!(Headline::of(&report, &after).loss_change(&report, &before, &after).as_deref(), clause);
+    }
+}
+
+#[cfg(feature = "charts")]
+#[test]
+fn the_chart_of_changes_claims_only_a_real_saving() {
+    use hadr::view::chart::{Chart, Format};
+
+    let before = study(&sheet(TWO_SITES), "");
+    let chart = |list: String| {
+        let after = study(&sheet(&list), "");
+        String::from_utf8(Chart::new(&after, Format::Svg).changes(&before, &[]).unwrap()).unwrap()
+    };
+    assert_omits(&chart(TWO_SITES.must_replace("Ledger,9 h", "Ledger,")), &["falls"]);
+    assert_says(&chart(TWO_SITES.must_replace("5 h,A", "3 h,A")), &["the loss falls by £2,000 if Leeds is destroyed"]);
 }
 
 /// A second person in A brings back `a2` 3 h sooner. Two more in B do so for `b2` and `b3`, by 3 h and 6 h.

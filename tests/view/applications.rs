@@ -119,7 +119,7 @@ fn a_plan_judges_only_the_targets_that_cover_its_failure() {
 fn a_shared_guess_is_one_question_and_one_that_decides_nothing_is_folded() {
     let questions = &data(&REPORT)["questions"];
     let texts = [
-        "How far behind is the replica of 5 applications?",
+        "How far behind is the replica of CRM, ERP and 3 more?",
         "How many people work in “team”?",
         "What availability is promised for Mail?",
     ];

@@ -4,6 +4,7 @@ use super::clues::Clues;
 use super::remedy::{DesignEdit, Remedy, key, new_name};
 use super::requirements::{LEAST_CONFIGURED, shorter};
 use super::work::{Work, of_new_copy, of_other_restore, of_peer, operator, runbook_for};
+use hadr_results::figure::amount::readable;
 use hadr_results::objective::reason::{ObstacleKind, WaitKind};
 use hadr_scenario::model::ON_CALL;
 use hadr_scenario::model::{Enough, Replication, Service};
@@ -150,7 +151,8 @@ pub(super) fn quicker_copies(clues: &Clues) -> Vec<Remedy> {
         let Some(work) = of_new_copy(clues, name) else { continue };
         remedies.push(Remedy::new(shorter(work.time, LEAST_CONFIGURED, 0.0).into_iter().map(|time| {
             let requirement = format!("`{path}: {time}` instead of the {} of work by {}", work.time.value, work.person);
-            let words = Some(format!("{name} to fail over in {time} instead of {}", work.time.value));
+            let words =
+                Some(format!("{name} to fail over in {} instead of {}", readable(&time), readable(&work.time.value)));
             let edit = DesignEdit { words, ..edit.clone() }.set(path.clone(), time).requiring(requirement);
             edit.replacing(clues.design, &path, &work.time.value)
         })));

@@ -8,7 +8,7 @@ use super::color::{ApplicationState, Reservation};
 use super::main_wait::MainWait;
 use super::topics::may_affect;
 use crate::ServiceFigure;
-use crate::figure::amount::{hours, hours_beside};
+use crate::figure::amount::{hours, hours_beside, readable};
 use crate::objective::note::{MarkedUntested, MissedInTest, Unproven};
 use crate::report::declared::Declared;
 use crate::report::evidence::is_same_service;
@@ -53,6 +53,10 @@ pub struct Application {
     /// Its recovery time in its worst failure, in seconds. An application in a list has one even without an RTO.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recovery_time: Option<f64>,
+    /// Its recovery time in each failure for which that is known, by the name of the failure. It is 0 if the failure
+    /// does not interrupt it.
+    #[serde(skip)]
+    pub(super) recovery_times: BTreeMap<String, f64>,
     /// The name of its worst disaster.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub disaster: Option<String>,
@@ -169,6 +173,7 @@ impl Application {
             return stated(key).unwrap_or_default();
         }
         let [result, time, loss, date] = TEST_DETAILS.map(stated);
+        let [time, loss] = [time, loss].map(|measured| measured.as_deref().map(readable));
         let parts = [stated(key), result, time, loss.map(|loss| format!("lost {loss}")), date];
         Vec::from_iter(parts.into_iter().flatten()).join(", ")
     }

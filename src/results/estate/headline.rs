@@ -49,6 +49,9 @@ pub struct Headline {
     pub currency: Option<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub losses: Vec<DisasterCost>,
+    /// The titles of the applications that [`Self::losses`] leaves out because their loss per hour was not read.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unread_rates: Vec<String>,
     /// The number of missed objectives that name no application.
     pub other_missed: usize,
 }
@@ -141,6 +144,7 @@ impl Headline {
             verdicts.push(Held::Undecided);
         }
         let has_loss_rates = applications.iter().any(|application| application.loss_per_hour.is_some());
+        let unpriced = applications.iter().filter(|application| losses::unread_rate(&application.details).is_some());
         Self {
             verdict: Held::worst(verdicts),
             text: one_line(&text),
@@ -154,6 +158,7 @@ impl Headline {
             sites: recoveries.sites().into_iter().flatten().map(String::from).collect(),
             currency: if has_loss_rates { losses::currency(applications) } else { None },
             losses: losses::by_disaster(applications, &recoveries),
+            unread_rates: unpriced.map(|application| application.label().into()).collect(),
             other_missed: count_others(Held::Missed),
         }
     }
@@ -168,6 +173,7 @@ impl Headline {
     }
 
     /// Returns a sentence such as `The loss is up to £64,000 if Leeds is destroyed.`, or `None` if nothing is lost.
+    /// While a rate is not read, the sentence gives no bound for the whole loss.
     pub fn loss_sentence(&self) -> Option<String> {
         let mut clauses = Vec::new();
         for DisasterCost { site, amount, lasting_per_hour, .. } in self.losses.iter().take(NAMED) {
@@ -182,7 +188,34 @@ impl Headline {
                 clauses.push(format!("up to {} if {site} is destroyed", amounts.join(" plus ")));
             }
         }
-        (!clauses.is_empty()).then(|| one_line(&format!("The loss is {}.", joined(&clauses, "and"))))
+        if clauses.is_empty() {
+            return None;
+        }
+        let amounts = joined(&clauses, "and");
+        if self.unread_rates.is_empty() {
+            return Some(one_line(&format!("The loss is {amounts}.")));
+        }
+        let names = some_of(&self.unread_rates, NAMED);
+        Some(one_line(&format!("The loss is unknown, since no rate was read for {names}; the others lose {amounts}.")))
+    }
+
+    /// Returns a clause such as `the loss falls by £3,000 if Leeds is destroyed`, on the largest fall and the largest
+    /// rise in any one disaster. `after` are the applications of `report`. Returns `None` if no loss is known to change.
+    pub fn loss_change(&self, report: &Report, before: &[Application], after: &[Application]) -> Option<String> {
+        /// A smaller amount would be shown as 0.
+        const LEAST: f64 = 0.5;
+        let savings = losses::savings(before, after);
+        let mut clauses = Vec::new();
+        for (sign, verb) in [(1.0_f64, "falls"), (-1.0, "rises")] {
+            let amounts = savings.iter().map(|(failure, saved)| (failure, sign * saved));
+            let largest = amounts.max_by(|(_, one), (_, other)| one.total_cmp(other));
+            let Some((failure, amount @ LEAST..)) = largest else { continue };
+            let by = if amount.is_finite() { self.money(amount) } else { "an unbounded amount".into() };
+            let is_only_failure = savings.len() == 1 && self.sites.len() <= 1;
+            let when = if is_only_failure { String::new() } else { format!(" {}", occasion(report, failure)) };
+            clauses.push(format!("{verb} by {by}{when}"));
+        }
+        (!clauses.is_empty()).then(|| one_line(&format!("the loss {}", clauses.join(", but "))))
     }
 }
 

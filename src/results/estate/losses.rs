@@ -8,7 +8,7 @@ use hadr_core::seconds::HOUR;
 use hadr_core::value::Money;
 use serde::Serialize;
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The key of the loss per hour among the `details` of a service.
 pub const LOSS_PER_HOUR: &str = "loss_per_hour";
@@ -29,6 +29,16 @@ pub struct DisasterCost {
 /// Returns the *rate* of an application: the loss per hour that its list states.
 fn stated_rate(application: &Application) -> Option<Money> {
     application.details.get(LOSS_PER_HOUR)?.parse().ok()
+}
+
+/// Returns the loss per hour among the `details` of a service, if that is not one amount.
+pub fn unread_rate(details: &BTreeMap<String, String>) -> Option<&str> {
+    details.get(LOSS_PER_HOUR).map(String::as_str).filter(|text| text.parse::<Money>().is_err())
+}
+
+/// Returns the path at which a scenario states the rate of an application.
+pub fn rate_path(application: &str) -> String {
+    format!("services.{application}.details.{LOSS_PER_HOUR}")
 }
 
 /// Returns the currency of the stated rates, which is empty if no rate names one. Returns `None` if they name several
@@ -83,34 +93,56 @@ pub(super) fn by_disaster(applications: &[Application], recoveries: &Recoveries)
     let mut totals = Vec::new();
     for (&failure, times) in &recoveries.times {
         let Some(site) = recoveries.site(failure) else { continue };
-        let mut total = DisasterCost { when: failure.into(), site: site.into(), amount: 0.0, lasting_per_hour: 0.0 };
+        let mut total = TotalLoss::default();
         for application in applications {
-            let Some(rate) = application.loss_per_hour else { continue };
-            match times.get(application.name.as_str()) {
-                Some(&f64::INFINITY) => total.lasting_per_hour += rate,
-                Some(&seconds) => total.amount += cost(rate, seconds),
-                None => {}
+            if let (Some(rate), Some(&seconds)) = (application.loss_per_hour, times.get(application.name.as_str())) {
+                total.add(rate, seconds);
             }
         }
-        totals.push(total);
+        let TotalLoss { amount, lasting_per_hour } = total;
+        totals.push(DisasterCost { when: failure.into(), site: site.into(), amount, lasting_per_hour });
     }
     totals.sort_by_key(|total| Reverse((total.lasting_per_hour.to_bits(), total.amount.to_bits())));
     totals
 }
 
-/// Returns how much less the applications lose after a change, each in its worst disaster. Returns `None` if no
-/// application has a rate. The saving is infinite, with either sign, if the change alters the loss per hour of those
-/// that never recover.
+/// Returns the saving of a change in the disaster whose loss it alters most, or `None` if no saving is known.
 pub fn saved_loss(before: &[Application], after: &[Application]) -> Option<f64> {
-    let (old, new) = (TotalLoss::of(before)?, TotalLoss::of(after)?);
-    if old.lasting_per_hour == new.lasting_per_hour {
-        Some(old.amount - new.amount)
-    } else {
-        Some(f64::INFINITY.copysign(old.lasting_per_hour - new.lasting_per_hour))
-    }
+    // Of two equal amounts, the added loss counts.
+    let amounts = savings(before, after).into_values();
+    amounts.max_by(|one, other| one.abs().total_cmp(&other.abs()).then(other.total_cmp(one)))
 }
 
-/// The total loss of some applications, each in its worst disaster. The fields are those of [`DisasterCost`].
+/// Returns how much less the applications lose after a change, by the name of the failure. Only one disaster happens,
+/// so these amounts must not be added.
+///
+/// An application counts if it has a rate and a recovery time on both sides. A saving is infinite, with either sign, if
+/// the change alters the loss per hour of those that never recover. A failure is left out if the change alters the
+/// recovery of an application whose rate was not read.
+pub(super) fn savings<'a>(before: &'a [Application], after: &[Application]) -> BTreeMap<&'a str, f64> {
+    let later_by_name = BTreeMap::from_iter(after.iter().map(|application| (&application.name, application)));
+    // A fixed order keeps rounding error from making two equal totals differ.
+    let earlier_by_name = BTreeMap::from_iter(before.iter().map(|application| (&application.name, application)));
+    let mut totals: BTreeMap<&str, [TotalLoss; 2]> = BTreeMap::new();
+    let mut unknown = BTreeSet::new();
+    for (name, earlier) in earlier_by_name {
+        let Some(later) = later_by_name.get(name) else { continue };
+        for (failure, &old_time) in &earlier.recovery_times {
+            let Some(&new_time) = later.recovery_times.get(failure) else { continue };
+            if let (Some(old_rate), Some(new_rate)) = (earlier.loss_per_hour, later.loss_per_hour) {
+                let [old, new] = totals.entry(failure).or_default();
+                old.add(old_rate, old_time);
+                new.add(new_rate, new_time);
+            } else if old_time != new_time && unread_rate(&earlier.details).or(unread_rate(&later.details)).is_some() {
+                unknown.insert(failure.as_str());
+            }
+        }
+    }
+    totals.retain(|failure, _| !unknown.contains(failure));
+    totals.into_iter().map(|(failure, [old, new])| (failure, old.saving(&new))).collect()
+}
+
+/// The total loss of some applications in one failure. The fields are those of [`DisasterCost`].
 #[derive(Default)]
 struct TotalLoss {
     amount: f64,
@@ -118,23 +150,20 @@ struct TotalLoss {
 }
 
 impl TotalLoss {
-    /// Sums the losses of the applications whose RTO is judged, since a quick run knows only their recovery times.
-    /// Returns `None` if none of them has a loss.
-    fn of(applications: &[Application]) -> Option<Self> {
-        let mut judged = Vec::from_iter(applications);
-        judged.retain(|application| application.rto.as_ref().is_some_and(|rto| rto.value.is_some()));
-        // A fixed order keeps rounding error from making two equal totals differ.
-        judged.sort_by_key(|&application| &application.name);
-        let mut sum = None;
-        for application in judged {
-            let (Some(rate), Some(loss)) = (application.loss_per_hour, application.loss) else { continue };
-            let sum = sum.get_or_insert_with(Self::default);
-            if loss.is_finite() {
-                sum.amount += loss;
-            } else {
-                sum.lasting_per_hour += rate;
-            }
+    fn add(&mut self, per_hour: f64, seconds: f64) {
+        if seconds.is_finite() {
+            self.amount += cost(per_hour, seconds);
+        } else {
+            self.lasting_per_hour += per_hour;
         }
-        sum
+    }
+
+    /// Returns how much smaller a `later` total is.
+    fn saving(&self, later: &Self) -> f64 {
+        if self.lasting_per_hour == later.lasting_per_hour {
+            self.amount - later.amount
+        } else {
+            f64::INFINITY.copysign(self.lasting_per_hour - later.lasting_per_hour)
+        }
     }
 }

@@ -24,7 +24,7 @@ pub use application::{Application, BYLINE, FAILED_TEST, TEST_DETAILS, TargetResu
 pub use color::{ApplicationState, Reservation};
 pub use doubts::{UNREAD, has_open_question, unread, unread_counts};
 pub use headline::{Counts, Headline};
-pub use losses::{DisasterCost, LOSS_PER_HOUR, saved_loss};
+pub use losses::{DisasterCost, LOSS_PER_HOUR, rate_path, saved_loss, unread_rate};
 pub use main_wait::MainWait;
 pub use questions::{Question, QuestionKind, questions, requirements, shared_guesses};
 pub use state::{applications, applications_of, missing_targets};

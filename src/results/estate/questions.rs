@@ -1,11 +1,12 @@
 //! Turns what is unconfirmed about an imported list of applications into questions for its owner.
 //!
-//! There are three sources: columns and sheets that were not read, *doubts* about how a cell was read, and *guesses*,
-//! which are values that the list does not give. Applications with the same guess share one question. The *subjects* of
-//! a question are the applications, teams or other entries that it is about.
+//! There are four sources: columns and sheets that were not read, *doubts* about how a cell was read, losses per hour
+//! that are not one amount, and *guesses*, which are values that the list does not give. Applications with the same
+//! guess share one question. The *subjects* of a question are the applications, teams or other entries that it is about.
 
-use super::application::shares_conditions;
+use super::application::{Application, shares_conditions};
 use super::doubts::{ImportDoubt, UNREAD, doubts, unread_clause, unread_parts};
+use super::losses::{rate_path, unread_rate};
 use super::state::{applications, blocker};
 use super::topics::{Topic, answer, may_affect};
 use crate::failure::label::site;
@@ -14,18 +15,20 @@ use crate::objective::guess::{DOUBTS, requirement};
 use crate::objective::reason::{Arithmetic, ScenarioKey, WaitKind};
 use crate::report::declared::{Declared, Guess};
 use crate::{Report, Verdict};
-use hadr_core::phrase::{one_line, plural, some_of};
+use hadr_core::phrase::{one_line, quote, some_of};
 use hadr_core::shell::shell_option;
 use hadr_core::value::Span;
 use hadr_scenario::meaning::Effect;
 use hadr_scenario::{KeyPath, RESERVE_PEOPLE};
 use serde::Serialize;
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The most questions that a view asks. It counts the others.
 const MOST_ASKED: usize = 8;
-/// A question names at most this many subjects, and otherwise gives their number.
+/// The most questions on a loss per hour among them, since those change no verdict.
+const MOST_RATES: usize = 3;
+/// A question names at most this many subjects, and counts the others.
 const NAMED: usize = 2;
 /// A question lists at most this many reasons for its guesses.
 const NAMED_REASONS: usize = 5;
@@ -76,6 +79,8 @@ pub enum QuestionKind {
     Cell,
     /// All columns and sheets that were not read.
     Unread,
+    /// A loss per hour that is not one amount.
+    Rate,
 }
 
 /// The guesses that share one question.
@@ -96,7 +101,8 @@ struct GuessGroup<'a> {
 /// Returns the open questions of a report, the most important first.
 ///
 /// The question on unread columns comes first. The questions on cells follow, those with the most rows first. Then come
-/// the guesses that can change a verdict, by the largest share of a limit that each takes, and last the other guesses.
+/// the unread rates, the guesses that can change a verdict, by the largest share of a limit that each takes, and last
+/// the other guesses.
 pub fn questions(report: &Report) -> Vec<Question> {
     let declared = Declared::of(report);
     let applications = applications(report);
@@ -114,9 +120,10 @@ pub fn questions(report: &Report) -> Vec<Question> {
 
     let mut questions = Vec::from_iter(Question::about_unread(&declared));
     questions.extend(doubts.into_iter().map(|doubt| Question::about_cell(doubt, report, &declared)));
+    questions.extend(Question::about_rates(&applications, report));
     questions.extend(ranked_questions(groups, report));
-    for (position, question) in questions.iter_mut().enumerate() {
-        question.is_folded = !question.can_change_verdict || position >= MOST_ASKED;
+    for question in questions.iter_mut().filter(|question| !question.is_folded).skip(MOST_ASKED) {
+        question.is_folded = true;
     }
     questions
 }
@@ -156,7 +163,11 @@ fn ranked_questions(groups: Vec<GuessGroup>, report: &Report) -> Vec<Question> {
     weighted.sort_by(|(a, _), (b, _)| b.unwrap_or(-1.0).total_cmp(&a.unwrap_or(-1.0)));
     let mut questions = Vec::new();
     for (weight, group) in weighted {
-        questions.push(Question { can_change_verdict: weight.is_some(), ..group.question(report) });
+        questions.push(Question {
+            can_change_verdict: weight.is_some(),
+            is_folded: weight.is_none(),
+            ..group.question(report)
+        });
     }
     questions
 }
@@ -203,10 +214,7 @@ impl Question {
     fn about_cell(doubt: ImportDoubt, report: &Report, declared: &Declared) -> Self {
         let ImportDoubt { text, services, paths, .. } = doubt;
         let subjects = Vec::from_iter(services);
-        let named = match subjects.len() {
-            0 => "all applications".into(),
-            count => joined_titles(&subjects, report).unwrap_or_else(|| plural(count, "application")),
-        };
+        let named = if subjects.is_empty() { "all applications".into() } else { named_subjects(&subjects, report) };
         let mut sentence = text.clone();
         if let Some(initial) = sentence.get_mut(..1) {
             initial.make_ascii_uppercase();
@@ -223,6 +231,34 @@ impl Question {
             can_change_verdict: true,
             ..Self::default()
         }
+    }
+
+    /// Returns a question for each text that stands for a loss per hour, but is not one amount.
+    fn about_rates(applications: &[Application], report: &Report) -> Vec<Self> {
+        let mut by_text: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
+        for application in applications {
+            if let Some(text) = unread_rate(&application.details) {
+                by_text.entry(text).or_default().insert(application.name.clone());
+            }
+        }
+        let mut questions = Vec::new();
+        for (text, names) in by_text {
+            let subjects = Vec::from_iter(names);
+            let paths = Vec::from_iter(subjects.iter().map(|name| rate_path(name)));
+            let named = named_subjects(&subjects, report);
+            questions.push(Self {
+                kind: QuestionKind::Rate,
+                text: one_line(&format!("What is the loss per hour of {named}? {} is not one amount", quote(text))),
+                value: text.into(),
+                answer: "not read".into(),
+                keys: paths.clone(),
+                paths,
+                subjects,
+                is_folded: questions.len() >= MOST_RATES,
+                ..Self::default()
+            });
+        }
+        questions
     }
 
     /// Returns the question on unread columns and sheets, or `None` if all were read or ignored.
@@ -246,9 +282,10 @@ impl Question {
     }
 }
 
-/// Joins the titles of the subjects, or returns `None` if they are too many to name.
-fn joined_titles(subjects: &[String], report: &Report) -> Option<String> {
-    (subjects.len() <= NAMED).then(|| Vec::from_iter(subjects.iter().map(|name| report.title_of(name))).join(" and "))
+/// Names the subjects by their titles: `ERP and Mail`, or `ERP, Mail and 12 more`.
+fn named_subjects(subjects: &[String], report: &Report) -> String {
+    let titles = subjects.iter().map(|name| report.title_of(name));
+    if subjects.len() <= NAMED { Vec::from_iter(titles).join(" and ") } else { some_of(titles, NAMED) }
 }
 
 /// Returns a sentence for each time that the scenario requires in place of a known one.
@@ -373,14 +410,10 @@ impl<'a> GuessGroup<'a> {
         let subjects = Vec::from_iter(self.subjects);
         let named = if is_on_teams {
             format!("each of {} teams", subjects.len())
-        } else if let Some(named) = joined_titles(&subjects, report) {
-            named
-        } else if first.takers.first().unwrap_or(&first.path).starts_with("users.") {
+        } else if subjects.len() > NAMED && first.takers.first().unwrap_or(&first.path).starts_with("users.") {
             format!("each of {} groups", subjects.len())
-        } else if self.is_on_applications {
-            plural(subjects.len(), "application")
         } else {
-            some_of(subjects.iter().map(|name| report.title_of(name)), NAMED)
+            named_subjects(&subjects, report)
         };
         let answer = match &self.value {
             total if self.is_delay => total.clone(),

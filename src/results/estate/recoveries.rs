@@ -52,7 +52,7 @@ impl<'a> Recoveries<'a> {
         destroyed(self.report, failure).map(|place| site(self.report, place))
     }
 
-    /// Sets the recovery time of an application, its worst disaster, and the site of that disaster.
+    /// Sets the recovery times of an application, its worst disaster, and the site of that disaster.
     ///
     /// The worst disaster is the one with the longest recovery. Among equally long ones, the disaster that loses the
     /// application's data is preferred. If the application misses only its RPO, that disaster is the worst in any case.
@@ -78,6 +78,13 @@ impl<'a> Recoveries<'a> {
         let judged = application.rto.as_ref().and_then(|rto| rto.value);
         let unjudged = if declares_list(self.report) { longest_time } else { None };
         application.recovery_time = judged.or(unjudged);
+        for (&failure, times) in &self.times {
+            application.recovery_times.insert(failure.into(), times.get(name).copied().unwrap_or(0.0));
+        }
+        // A quick run has no schedules, but the judged time belongs to the only failure.
+        if let (Some(time), 1, Some(&only)) = (judged, self.failures.len(), self.failures.first()) {
+            application.recovery_times.entry(only.into()).or_insert(time);
+        }
         if let Some(failure) = worst
             && let Some(site) = self.site(failure)
         {

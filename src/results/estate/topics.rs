@@ -1,6 +1,7 @@
 //! Says what a guessed value is about: which results it can affect, and the question that asks its owner for the real
 //! value.
 
+use crate::figure::amount::readable;
 use crate::objective::guess::short_form;
 use crate::report::declared::Guess;
 use crate::{Metric, Verdict};
@@ -83,6 +84,6 @@ pub(super) fn answer(guess: &Guess) -> String {
         "false" => "no".into(),
         "managed" if guess.path.ends_with(".witness") => "outside these sites".into(),
         "immediate" => "at once".into(),
-        value => short_form(value),
+        value => readable(&short_form(value)),
     }
 }

@@ -6,6 +6,7 @@
 use crate::{Metric, Row};
 use hadr_core::numerals::{self, fixed, magnitude, number, trim_zeros};
 use hadr_core::seconds::{DAY, HOUR, MINUTE};
+use hadr_core::value::Span;
 
 /// A Julian year, in seconds.
 pub const YEAR: f64 = hadr_core::seconds::YEAR;
@@ -83,6 +84,15 @@ pub fn hours(seconds: f64) -> String {
         in_whole_units(seconds.round())
     } else {
         in_whole_units((seconds / MINUTE).round() * MINUTE)
+    }
+}
+
+/// Returns a value of a scenario for a sentence. A scenario states a time in one unit, so one of many minutes is put
+/// into [`hours`]: `28 h 30 min` for `1710 min`. Any other value stays as it is.
+pub fn readable(value: &str) -> String {
+    match value.parse() {
+        Ok(Span(seconds)) if seconds > 2.0 * HOUR && seconds % MINUTE == 0.0 && seconds % HOUR != 0.0 => hours(seconds),
+        _ => value.into(),
     }
 }
 

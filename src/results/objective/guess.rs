@@ -6,6 +6,7 @@
 
 use super::remark::{Effect, Remark, RemarkData};
 use crate::Assumption;
+use crate::figure::amount::readable;
 use hadr_core::phrase::{one_line, some_of, truncate};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -159,7 +160,8 @@ pub fn titled_required_value<'t>(
         (".response", "respond in"),
         (".bandwidth", "carry"),
     ];
-    let value = short_form(value);
+    let value = readable(&short_form(value));
+    let was = readable(was);
     if path == "assume.data.throughput" {
         return format!("data to be restored at {value} instead of {was}");
     }

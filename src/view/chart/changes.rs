@@ -7,7 +7,7 @@ use super::request::Chart;
 use super::rows::Row;
 use super::slide::{BODY, Label, Slide, TEXT, is_incomplete};
 use hadr_core::phrase::{one_line, plural};
-use hadr_results::estate::{Application, Headline, applications, is_estate, objective_label, saved_loss};
+use hadr_results::estate::{Application, Headline, applications, is_estate, objective_label};
 use hadr_results::{Held, Report};
 
 /// The worse verdict comes first, then a verdict that changes, and then a figure that does.
@@ -136,9 +136,7 @@ fn of_applications(reports: [&Report; 2], slide: &mut Slide) -> Changes {
     }
     let headline = Headline::of(reports[1], &sides[1]);
     estate::alert_others(&headline, slide);
-    if let Some(saved) = saved_loss(&sides[0], &sides[1]).filter(|saved| *saved > 0.0) {
-        slide.subtitle.push(format!("the loss falls by {}", headline.money(saved)));
-    }
+    slide.subtitle.extend(headline.loss_change(reports[1], &sides[0], &sides[1]));
     let misses = sides.each_ref().map(|side| estate::certain_misses(side));
     let at_risk = sides.each_ref().map(|side| side.iter().filter(|one| one.is_at_risk()).count());
     let (counts, state) = if misses == [0, 0] && at_risk != [0, 0] {
