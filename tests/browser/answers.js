@@ -157,6 +157,64 @@ test("the target of a tier follows an application to another tier", () => {
   });
 });
 
+test("the page asks about rates and rows that it has not read, and before it discards the answers", (context) => {
+  const list = `Application,RTO,Recovery time,Loss per hour
+Orders,9 h,,£1000
+Shop,9 h,1 h,£20k-£50k
+Wiki,9 h,1 h,£100
+Total,,,
+`;
+  return inServer("list.csv", list, async (page) => {
+    const tally = estate(page).locator(".tally");
+
+    await context.test("the line on a row that is left out can be dismissed", async () => {
+      await shows(tally, "Not read: the row");
+      await press(tally, "Dismiss");
+      await page.getByRole("button", { name: "Changes (1)" }).waitFor();
+      await estate(page).locator(".tally", { hasNotText: "Not read" }).waitFor();
+    });
+
+    await context.test("a question lists all of its applications", async () => {
+      await unfold(page);
+      const question = questions(page).locator(".question", { hasText: "Orders, Shop and 1 more kept" });
+      await question.getByText("All 3").click();
+      assert.match(await question.innerText(), /Orders; Shop; Wiki/);
+    });
+
+    // Orders is back after 5 h 30 min, Shop after 2 h 30 min, and Wiki an hour later.
+    await context.test("a rate that is entered joins the total", async () => {
+      await shows(tally, "The loss is unknown, since no rate was read for Shop; the others lose up to £5,850");
+      await enter(page, "What is the loss per hour of Shop", "£30,000");
+      await shows(tally, "The loss is up to £80,850");
+    });
+
+    await context.test("a corrected answer is one change, and another spelling none", async () => {
+      await enter(page, "Work of Orders", "40 h");
+      await enter(page, "Work of Orders", "2 h");
+      await shows(row(page, "Orders"), /PASS.*3 h 30 min/);
+      await field(page, "Work of Wiki").fill("1 hour");
+      await field(page, "Work of Wiki").press("Enter");
+      await enter(page, "RTO of Wiki", "8 h");
+      assert.equal(await field(page, "Work of Wiki").inputValue(), "1 h");
+      await page.getByRole("button", { name: "Changes (4)" }).waitFor();
+    });
+
+    await context.test("a new plan begins only if that is confirmed", async () => {
+      await press(page, "Check the import");
+      const asked = page.waitForEvent("dialog").then(async (dialog) => {
+        await dialog.dismiss();
+        return dialog.message();
+      });
+      await press(page, "Start a new plan");
+      assert.equal(await asked, "Start a new plan without your answers and changes (4)?");
+      assert.ok(await page.locator(".importing").isVisible());
+      page.once("dialog", (dialog) => dialog.accept());
+      await press(page, "Start a new plan");
+      await shows(tally, "The loss is unknown");
+    });
+  });
+});
+
 test("a register is read through one question, and each press and entry counts once", (context) =>
   inServer("register.xlsx", REGISTER, async (page) => {
     const message = page.locator(".message");

@@ -45,7 +45,11 @@ Archive,3,,,,York,Hull,Backup,,Weekly,
  */
 async function importList(page, text) {
   await open(page, "list.csv", text);
+  // "Start a new plan" asks first.
+  const accept = (/** @type {import("playwright-core").Dialog} */ dialog) => dialog.accept();
+  page.on("dialog", accept);
   await press(page, /^(Simulate|Start a new plan)$/);
+  page.off("dialog", accept);
   await estate(page).waitFor();
 }
 

@@ -2,9 +2,10 @@
 //!
 //! The plans in `fixtures/import/plans` were saved by 0.11, and `register.xlsx` by LibreOffice.
 
-use crate::support::{MustReplace, assert_omits, assert_says, read_text};
+use crate::support::{MustReplace, assert_omits, assert_says, read_text, study_mean_times};
 use hadr::live::{Bench, Choices, Plan};
-use hadr::{Inquiry, Model, Study};
+use hadr::{Inquiry, Model, Report, Study};
+use hadr_results::estate::{ApplicationState, Headline, QuestionKind, applications, questions};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -87,6 +88,36 @@ impl Served {
     fn model(&self) -> Model {
         Model::parse("plan.yaml", self.text()).unwrap()
     }
+
+    fn plan(&self) -> Plan {
+        serde_json::from_value(self.view()["plan"].take()).unwrap()
+    }
+
+    fn change_count(&self) -> usize {
+        self.view()["plan"]["changes"].as_array().expect("changes").len()
+    }
+
+    fn report(&self) -> Report {
+        study_mean_times(&self.model())
+    }
+
+    fn state(&self, application: &str) -> ApplicationState {
+        applications(&self.report()).iter().find(|one| one.name == application).expect("a row").state
+    }
+
+    /// Answers the first question of a kind, as the page does.
+    fn reply(&mut self, kind: QuestionKind, value: &str) -> Result<(), String> {
+        let question = questions(&self.report()).into_iter().find(|one| one.kind == kind).expect("a question");
+        let edit = json!({"kind": "answer", "paths": question.keys, "guess": question.value, "value": value});
+        self.make(&question.text, &edit)
+    }
+
+    /// Returns the applications of each doubt.
+    fn doubted(&self) -> Vec<String> {
+        let model = self.model();
+        let doubts = model.design().scenario.doubts.values();
+        doubts.map(|doubt| Vec::from_iter(doubt.of.iter().map(|name| &*name.0)).join(", ")).collect()
+    }
 }
 
 /// The scenario of a saved plan, and its last comment.
@@ -122,6 +153,147 @@ fn an_answer_reaches_only_the_rows_for_which_it_was_given() {
     served.save(&one_site());
     assert_eq!(["ERP", "Lab"].map(|name| served.cell(name, "work")), ["3 h", "30 min"]);
     assert_says(&served.change(0)["omissions"].to_string(), &["ERP", "no longer leaves this open"]);
+}
+
+const WITH_OPEN_DEPENDENCY: &str = "Application,Tier,RTO,Recovery,Depends on
+Directory,1,4 h,1 h,
+Ledger,2,24 h,6 h,TBD
+Wiki,3,72 h,2 h,TBD
+";
+const LATER_ROW: &str = "Payments,1,4 h,1 h,TBD\n";
+
+#[test]
+fn a_confirmed_cell_is_still_a_question_in_a_later_row() {
+    let mut served = Served::new(WITH_OPEN_DEPENDENCY);
+    served.reply(QuestionKind::Cell, "").unwrap();
+    served.save(&format!("{WITH_OPEN_DEPENDENCY}{LATER_ROW}"));
+    assert_eq!(served.doubted(), ["Payments"]);
+    assert_eq!(["Wiki", "Payments"].map(|name| served.state(name)), [ApplicationState::Green, ApplicationState::Amber]);
+
+    served.save(&(WITH_OPEN_DEPENDENCY.must_replace("TBD", "Directory") + LATER_ROW));
+    assert_eq!(served.doubted(), ["Payments"]);
+    assert_says(&served.change(0)["refusal"].to_string(), &["no longer leaves this open"]);
+
+    served.reply(QuestionKind::Cell, "").unwrap();
+    served.save(&format!("{WITH_OPEN_DEPENDENCY}{LATER_ROW}"));
+    assert_eq!(served.doubted(), [""; 0]);
+}
+
+/// Such a plan names only the text of the doubt.
+#[test]
+fn a_cell_that_0_12_confirmed_belongs_to_the_rows_of_its_origin() {
+    let mut served = Served::new(WITH_OPEN_DEPENDENCY);
+    served.reply(QuestionKind::Cell, "").unwrap();
+    let mut record = served.view()["plan"].take();
+    record["changes"][0]["edit"].as_object_mut().expect("an edit").remove("rows").expect("its rows");
+    assert_eq!(json!(serde_json::from_value::<Plan>(record.clone()).unwrap().replayed()), record);
+
+    let mut later = Served::new(&format!("{WITH_OPEN_DEPENDENCY}{LATER_ROW}"));
+    assert_eq!(later.apply(&record), [""; 0]);
+    assert_eq!(later.doubted(), ["Payments"]);
+}
+
+/// After the delay of 90 min, Shop and Payments are back at 3 h 30 and 2 h 30, and Mail at 3 h 30.
+#[test]
+fn a_rate_that_was_not_read_is_a_question_and_leaves_the_total_unknown() {
+    let list = "Application,Tier,RTO,Recovery,Loss per hour
+Payments,1,4 h,1 h,\"> £100,000\"
+Shop,1,4 h,2 h,£20k-£50k
+Mail,2,8 h,1 h,£500
+";
+    let loss = |report: &Report| Headline::of(report, &applications(report)).loss_sentence().expect("a loss");
+    let mut served = Served::new(list);
+    let screen = hadr::view::answer(&served.report(), false);
+    assert_says(
+        &screen,
+        &[
+            "PASS: ",
+            "The loss is unknown, since no rate was read for Payments, Shop; the others lose up to £1,750",
+            "What is the loss per hour of Payments?",
+            "What is the loss per hour of Shop?",
+        ],
+    );
+    assert_says(&served.reply(QuestionKind::Rate, "much").unwrap_err(), &["enter one amount"]);
+    served.reply(QuestionKind::Rate, "£100,000").unwrap();
+    served.reply(QuestionKind::Rate, "£20k").unwrap();
+    assert_eq!(loss(&served.report()), "The loss is up to £321,750 if prod is destroyed.");
+    assert_eq!(served.plan().comparison().1, [0; 0]);
+
+    served.save(&list.must_replace("£20k-£50k", "£80k-£90k"));
+    assert!(served.is_open("services.Shop.details.loss_per_hour"));
+    assert!(!served.is_open("services.Payments.details.loss_per_hour"));
+}
+
+/// Orders is back after 7 h 30, and Wiki after 2 h 30.
+#[test]
+fn a_tier_without_a_target_borrows_that_of_the_next_and_asks() {
+    let mut served = Served::new(
+        "Tier,RTO\n1,4 h\n2,24 h\n\n\
+         Application,Tier,RPO,Backup interval,Recovery time\nOrders,1,24 h,daily,6 h\nWiki,2,24 h,daily,1 h\n",
+    );
+    served.enter("Orders", "tier", "0");
+    served.enter("Wiki", "tier", "0");
+    assert_eq!(["Orders", "Wiki"].map(|name| served.cell(name, "rto")), ["4 h", "4 h"]);
+    assert_eq!(["Orders", "Wiki"].map(|name| served.state(name)), [ApplicationState::Red, ApplicationState::Amber]);
+    assert_says(&questions(&served.report())[0].text, &["Orders and Wiki", "has no RTO for tier 0"]);
+
+    served.enter("Wiki", "rto", "3 h");
+    assert_eq!(served.doubted(), ["Orders"]);
+    served.enter("Orders", "tier", "2");
+    assert_eq!((served.cell("Orders", "rto"), served.doubted().len()), ("24 h".into(), 0));
+}
+
+#[test]
+fn an_edit_of_an_answered_time_replaces_the_answer() {
+    let list = "Application,RTO,Recovery time\nERP,8 h,\nLab,8 h,\nWiki,8 h,3 h\n";
+    let work = |served: &Served| ["ERP", "Lab"].map(|name| served.cell(name, "work"));
+    let mut served = Served::new(list);
+    let edit = json!({"kind": "cell", "application": "ERP", "field": "work", "value": "40 h"});
+    served.try_to(&json!({"step": {"change": {"label": "Work", "edit": edit, "replaces_guess": true}}})).unwrap();
+    served.enter("ERP", "work", "2 h");
+    assert_eq!((work(&served), served.change_count()), (["2 h".into(), "4 h?".into()], 1));
+    assert_eq!(served.plan().comparison().1, [0; 0]);
+    assert_omits(&served.text(), &["was:"]);
+
+    let mut served = Served::new(list);
+    served.answer(&[SHARED_WORK], "4 h", "40 h");
+    served.enter("ERP", "work", "2 h");
+    assert_eq!(work(&served), ["2 h", "40 h"]);
+    assert_omits(&served.view()["inputs"]["guesses"].to_string(), &["restore.duration"]);
+    served.enter("Lab", "work", "1 h");
+    assert_eq!((work(&served), served.change_count()), (["2 h".into(), "1 h".into()], 2));
+    assert_eq!(served.plan().comparison().1, [0; 0]);
+
+    // A time that the list states, or that a test has confirmed, is no answer to a guess.
+    served.enter("Wiki", "work", "2 h");
+    served.answer(&["services.Wiki.restore.duration"], "2 h", "2 h");
+    served.enter("Wiki", "work", "1 h");
+    assert_says(&served.text(), &["was: 2 h"]);
+    assert_eq!(served.plan().comparison().1, [2, 4]);
+}
+
+#[test]
+fn another_spelling_of_a_value_is_no_change() {
+    let mut served = Served::new(FIVE);
+    let unchanged = served.view();
+    for (field, value) in [("work", "3 hours"), ("rto", "180 min"), ("tier", "01"), ("needs", "directory")] {
+        served.enter("ERP", field, value);
+        assert_eq!(served.view(), unchanged, "{field}");
+    }
+}
+
+#[test]
+fn a_long_time_is_worded_in_hours() {
+    let list = "Application,RTO,Recovery time,Actual RTO,Test result\nERP,48 h,28.5 h,,\nWiki,48 h,1 h,28.5 h,Pass\n";
+    let mut served = Served::new(list);
+    served.enter("ERP", "work", "20 h");
+    assert_says(&served.view()["inputs"]["guesses"].to_string(), &["restored in 20 h instead of 28 h 30 min"]);
+    let wiki = applications(&served.report()).into_iter().find(|one| one.name == "Wiki").expect("a row");
+    assert_eq!(wiki.detail("last_test"), "Pass, 28 h 30 min");
+
+    served.save(&list.must_replace("48 h,28.5 h", "48 h,30.5 h"));
+    let conflict = served.change(0)["conflict"].take();
+    assert_eq!([&conflict["was"], &conflict["listed"]], ["28 h 30 min", "30 h 30 min"]);
 }
 
 #[test]

@@ -32,6 +32,7 @@ pub fn explained_estate(report: &Report) -> Value {
     }
     for question in &mut questions {
         question.text = backticks.to_quotes(&question.text);
+        question.subjects = question.subjects.iter().map(|name| report.title_of(name).into()).collect();
         question.reason = question.reason.as_ref().map(|reason| backticks.to_quotes(reason));
     }
     json!({

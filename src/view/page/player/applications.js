@@ -1,7 +1,7 @@
 // The first view of an estate: its headline and table, and beside them one application, the fixes and the questions.
 
 import { button, element, labeled } from "./dom.js";
-import { redraw, valueField } from "./fields.js";
+import { redraw, singleButton, valueField } from "./fields.js";
 import { describeDelays, Proposals } from "./proposals.js";
 import { Questions } from "./questions.js";
 import { applicationTable } from "./rows.js";
@@ -20,6 +20,8 @@ import { applicationTable } from "./rows.js";
 
 const PRELIMINARY = "This is with mean times. A full run is confirming the verdicts, and finding their conditions…";
 const AMBER = "Amber rests on a question, a guess or a wait for people.";
+/** The paths of the parts of a list that are left out without a question. */
+const LEFT_OUT = /^unread\.(rows|other sheets)\./;
 /** @type {Record<Field, string>} */
 const FIELD_LABELS = {
   tier: "Tier",
@@ -103,8 +105,21 @@ export class ApplicationPane {
     const parts = this.isPreliminary
       ? [element("h3", "overall", `Preliminary: ${headline}`), element("p", "dim", PRELIMINARY)]
       : [element("h3", `overall ${verdict ?? ""}`, headline), element("p", "dim", detail)];
-    if (unread) parts.splice(1, 0, element("p", "caveat", unread));
+    if (unread) parts.splice(1, 0, element("p", "caveat", unread, " ", this.dismissal()));
     return element("div", "figured", ...parts);
+  }
+
+  /** The button that removes the line on what was not read. There is none while a question asks about a part of that. */
+  dismissal() {
+    const paths = this.inputs?.open.filter((path) => path.startsWith("unread.")) ?? [];
+    if (paths.length === 0 || !paths.every((path) => LEFT_OUT.test(path))) return "";
+    /** @type {Change} */
+    const change = {
+      label: "What was not read",
+      to: "dismissed",
+      edit: { kind: "answer", paths, guess: "", value: "" },
+    };
+    return singleButton("plain", () => this.editing?.change(change), "Dismiss");
   }
 
   /**

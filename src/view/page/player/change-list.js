@@ -112,7 +112,8 @@ export function describeOutcome(verb, changes) {
  */
 export function conflictQuestion(change, host) {
   const { label, to, replaced, conflict } = change;
-  const text = `${label}: the list has changed from ${replaced || "none"} to ${conflict?.listed} since your edit.`;
+  const was = (conflict?.was ?? replaced) || "none";
+  const text = `${label}: the list has changed from ${was} to ${conflict?.listed} since your edit.`;
   const keep = () => host.replaceChange(change, { ...change, replaced: undefined });
   const answers = [
     labeled(button("action", keep, `Keep ${to || "my edit"}`), `Keep my edit: ${label}`),

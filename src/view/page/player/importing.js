@@ -43,9 +43,10 @@ export class ImportScreen {
     this.headline.ariaLive = "polite";
     const changes = earlier?.plan.changes ?? [];
     const isUpdate = earlier?.isLikely && changes.length > 0;
+    const question = `Start a new plan without your answers and changes (${changes.length})?`;
     const start = button(
       isUpdate ? "action" : "action primary",
-      () => this.finish(false),
+      () => (!isUpdate || confirm(question)) && this.finish(false),
       isUpdate ? "Start a new plan" : "Simulate",
     );
     this.accept = element("fieldset", "actions", start);

@@ -7,6 +7,9 @@ import { singleButton, valueField } from "./fields.js";
 
 /** @import {Editing, Inputs, Question} from "./types.js" */
 
+/** The text of a question names this many of its subjects. */
+const NAMED = 2;
+
 export class Questions {
   /**
    * @param {{inputs: Inputs | undefined, draw: () => void}} host
@@ -65,10 +68,14 @@ export class Questions {
   }
 
   /** @param {Question} question */
-  row({ kind, text: label, value: guess, answer, keys: paths, reason, is_sum }) {
+  row({ kind, text: label, value: guess, answer, keys: paths, subjects, reason, is_sum }) {
     const { editing } = this;
     const { inputs } = this.host;
-    const row = element("div", `question ${kind}-question`, element("span", "", label));
+    const wording = element("div", "", label);
+    if (subjects.length > NAMED) {
+      wording.append(element("details", "dim", element("summary", "", `All ${subjects.length}`), subjects.join("; ")));
+    }
+    const row = element("div", `question ${kind}-question`, wording);
     row.title = reason ?? "";
     if (!editing || !inputs) {
       row.append(element("b", "", answer));
@@ -79,6 +86,10 @@ export class Questions {
       editing.change({ label, from: answer, to, options, edit: { kind: "answer", paths, guess, value, is_sum } });
     const options = inputs.guesses.find(({ path }) => path === paths[0])?.options;
     const { field, send } = valueField(label, { value: guess, text: answer, options, status: "guessed" }, submit);
+    if (kind === "rate") {
+      row.append(field);
+      return row;
+    }
     if (kind === "guess") row.append(field);
     else if (editing.correctImport) row.append(button("action", editing.correctImport, "Correct…"));
     if (kind === "unread") {

@@ -185,7 +185,7 @@
  * @property {Record<string, Partial<Record<Field, Entry>>>} cells By service.
  * @property {string | null} title
  * @property {Guess[]} guesses
- * @property {string[]} open The paths of all guesses, doubts, and unread columns and sheets.
+ * @property {string[]} open The paths of all guesses, doubts and unread rates, and of what else was not read.
  */
 
 /** @typedef {{path: string, label: string}} Key */
@@ -195,7 +195,7 @@
 /**
  * What a change means, so that it can be made again on another text.
  * @typedef {{kind: "cell", application: string, field: Field, value: string}
- *   | {kind: "answer", paths: string[], guess: string, value: string, spares_heirs?: boolean, is_sum?: boolean}
+ *   | {kind: "answer", paths: string[], rows?: string[], guess: string, value: string, spares_heirs?: boolean, is_sum?: boolean}
  *   | {kind: "fix" | "trial", variant: string, settings: string[]}
  *   | {kind: "text", before: string, after: string}} Edit
  */
@@ -208,7 +208,7 @@
  * @property {string} [to]
  * @property {Worded[]} [options]
  * @property {string} [replaced] Of a fix: the values that it was found for. Of an edit: what the list had then.
- * @property {{listed: string, path?: string}} [conflict] What the list has since, and the doubt that says so.
+ * @property {{listed: string, was?: string, path?: string}} [conflict] What the list has and had, and the doubt that says so.
  * @property {{cell: string, reason: string}[]} [omissions] The cells that an answer no longer reaches, if not all.
  * @property {boolean} [replaces_guess] Of a cell: whether it is an answer, and no change to the plan.
  * @property {string} [refusal] Why it no longer applies.
@@ -337,11 +337,12 @@
 
 /**
  * @typedef {object} Question
- * @property {"guess" | "cell" | "unread"} kind
+ * @property {"guess" | "cell" | "unread" | "rate"} kind
  * @property {string} text
  * @property {string} value Empty for a doubt about how a list was read.
  * @property {string} answer The value in words.
  * @property {string[]} keys
+ * @property {string[]} subjects The titles of those that it concerns.
  * @property {boolean} [is_sum] Whether the value is the sum of those of its keys.
  * @property {string | null} reason
  * @property {boolean} can_change_verdict

@@ -168,7 +168,8 @@ export class Workbench {
       if (base && base.text !== text) throw new Error(OUTDATED);
       await this.keeper.take(step, base?.diff ?? []);
       const { plan } = this.keeper;
-      const position = step.replaces ?? changes.length;
+      // The edit of a cell can take the place of an answer.
+      const position = step.replaces ?? plan.changes.findIndex((change, at) => !isSameEdit(change, changes[at]));
       const made = step.change && plan.changes[position];
       // Another tab may have added to the history since.
       const takeBack = () => (this.keeper.plan === plan ? this.undo() : this.takeBack(made, changes[position]));
@@ -288,5 +289,13 @@ export class Workbench {
  */
 function positionOf(change, changes) {
   if (changes.includes(change)) return changes.indexOf(change);
-  return changes.findLastIndex(({ edit }) => JSON.stringify(edit) === JSON.stringify(change.edit));
+  return changes.findLastIndex((other) => isSameEdit(other, change));
+}
+
+/**
+ * @param {Change} one
+ * @param {Change | undefined} other
+ */
+function isSameEdit(one, other) {
+  return JSON.stringify(one.edit) === JSON.stringify(other?.edit);
 }

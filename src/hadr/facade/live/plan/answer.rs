@@ -4,10 +4,11 @@
 //! the import may have misread. An answer names the cells for which it was given. If a corrected list no longer leaves
 //! one of them open, the answer still applies to the other cells.
 
-use super::doubts;
 use super::guesses::{self, SectionEntry, guess_at};
 use super::revision::{Revision, setting};
+use super::{doubts, rates};
 use hadr_core::phrase::quote;
+use hadr_results::estate::DOUBTS;
 use hadr_scenario::{Design, KeyPath, Setting};
 use hadr_view::format::terms;
 use serde::{Deserialize, Serialize};
@@ -24,6 +25,10 @@ const NO_TIME: &str = "0 s";
 pub(super) struct GuessAnswer {
     /// The paths of the cells or doubts that are answered.
     pub paths: Vec<String>,
+    /// The applications for which a doubt is confirmed. Without them, as in a plan of release 0.12, it is confirmed for
+    /// all that have it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rows: Option<Vec<String>>,
     /// The value that was guessed. It is empty for a doubt about how a list was read, which has no single value.
     pub guess: String,
     pub value: String,
@@ -37,16 +42,19 @@ pub(super) struct GuessAnswer {
 }
 
 /// A cell that an answer has not reached.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub(super) struct Omission {
     cell: String,
     reason: String,
 }
 
 impl GuessAnswer {
-    /// Replaces the path of each shared default with the paths of the cells that take it in `design`. The answer then
-    /// does not reach a row that is added later.
+    /// Replaces the path of each shared default with the paths of the cells that take it in `design`, and names the
+    /// rows of a doubt. The answer then does not reach a row that is added later.
     pub fn name_cells(&mut self, design: &Design) {
+        if self.rows.is_none() {
+            self.rows = doubts::rows(design, &self.paths);
+        }
         let mut cells = Vec::new();
         for path in &self.paths {
             let takers = takers(design, path);
@@ -67,9 +75,13 @@ impl GuessAnswer {
         let mut omissions = Vec::new();
         let mut settings = Vec::new();
         for path in &self.paths {
+            if let Some(answered) = rates::answer(&revision, path, &self.guess, self.value.trim()) {
+                revision = answered?;
+                continue;
+            }
             // A path without a guess may have a doubt, which is confirmed without writing a value.
             if guess_at(&revision.design, path).is_none()
-                && let Some(confirmed) = doubts::confirm(&revision, path)
+                && let Some(confirmed) = doubts::confirm(&revision, path, self.rows.as_deref())
             {
                 revision = confirmed?;
                 continue;
@@ -103,7 +115,7 @@ impl GuessAnswer {
     fn value_at(&self, Revision { source, design }: &Revision, path: &str) -> Result<String, String> {
         let Some(guess) = guess_at(design, path) else {
             return Err(match KeyPath::within(path, &design.scenario).name {
-                Some(name) if SectionEntry::of(source, path).is_none() => {
+                Some(name) if !path.starts_with(DOUBTS) && SectionEntry::of(source, path).is_none() => {
                     format!("the list no longer has {}", quote(name))
                 }
                 _ => "the list no longer leaves this open".into(),

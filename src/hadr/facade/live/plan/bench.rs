@@ -240,7 +240,9 @@ impl Bench {
             Action::Step(step) => {
                 check_without_text(step.change.as_slice())?;
                 let plan = self.plan.after(step)?;
-                self.advance(plan);
+                if plan != self.plan {
+                    self.advance(plan);
+                }
             }
             Action::Import { choices, changes, made_for } => {
                 check_without_text(changes.as_deref().unwrap_or_default())?;

@@ -5,7 +5,7 @@
 //! `status` if it is a guess, or a requirement that no test has confirmed.
 
 use super::field::Field;
-use super::guesses::{self, guess_at};
+use super::guesses::{self, guess_at, is_same_path};
 use super::revision::{BY_HAND, Revision, setting};
 use super::{doubts, needs, protection, targets, tiers};
 use hadr_core::phrase::quote;
@@ -33,6 +33,12 @@ pub(super) struct MeasuredTime {
 pub(super) fn all(design: &Design) -> Value {
     let names = design.scenario.shown_services().map(|(name, _)| name).filter(|name| !name.contains('@'));
     names.map(|name| (name, json!(row(design, name)))).collect()
+}
+
+/// Returns the values of all cells, row by row, without their status.
+pub(super) fn values(design: &Design) -> Vec<Value> {
+    let cells = design.scenario.services.keys().flat_map(|name| row(design, name).into_values());
+    cells.map(|mut cell| cell["value"].take()).collect()
 }
 
 fn row(design: &Design, name: &str) -> BTreeMap<Field, Value> {
@@ -69,6 +75,11 @@ pub(super) fn stated(design: &Design, name: &str, field: Field) -> Option<String
     if cell(design, name, field)?["status"].is_null() { value(design, name, field) } else { None }
 }
 
+/// Whether a cell is a guess, and not a requirement.
+pub(super) fn is_guessed(design: &Design, name: &str, field: Field) -> bool {
+    cell(design, name, field).is_some_and(|cell| cell["status"] == "guessed")
+}
+
 /// Returns the value of a cell in words.
 pub(super) fn text(design: &Design, name: &str, field: Field) -> Option<String> {
     Some(cell(design, name, field)?["text"].as_str()?.into())
@@ -77,6 +88,11 @@ pub(super) fn text(design: &Design, name: &str, field: Field) -> Option<String> 
 fn cell(design: &Design, name: &str, field: Field) -> Option<Value> {
     design.scenario.services.get(name)?;
     row(design, name).remove(&field)
+}
+
+/// Returns the path of the work, the lag or the backup interval for which a cell stands.
+pub(super) fn time_path(design: &Design, name: &str, field: Field) -> Option<String> {
+    Some(time(design, name, field)?.path)
 }
 
 /// Finds the time for which a cell stands. Returns `None` if the service has no such time, or has a distribution there.
@@ -107,7 +123,7 @@ pub(super) fn measured_at(design: &Design, path: &str) -> Option<MeasuredTime> {
     for name in design.scenario.services.keys() {
         for field in [Field::Work, Field::Lag] {
             if let Some(cell) = time(design, name, field)
-                && cell.path.trim_end_matches(".duration") == path.trim_end_matches(".duration")
+                && is_same_path(&cell.path, path)
             {
                 return Some(MeasuredTime { application: name.clone(), span: cell.span });
             }

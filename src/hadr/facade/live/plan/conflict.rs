@@ -7,6 +7,7 @@ use super::edit::{Edit, NO_VALUE, lost_entry};
 use super::revision::Revision;
 use super::{Change, Plan, cells, doubts};
 use hadr_results::estate::DOUBTS;
+use hadr_results::figure::amount::readable;
 use hadr_scenario::Design;
 use serde::{Deserialize, Serialize};
 
@@ -14,10 +15,13 @@ use serde::{Deserialize, Serialize};
 const LONGEST_DOUBT: usize = 220;
 
 /// A disagreement between a change and a later version of the list.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub(super) struct Conflict {
     /// What the list has now.
     listed: String,
+    /// What the list had when a cell was edited. A trial has no such value, and neither has a plan of release 0.12.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    was: Option<String>,
     /// The path of the doubt that keeps the row of an edited cell from passing. A trial has no such doubt.
     #[serde(skip_serializing_if = "Option::is_none")]
     path: Option<String>,
@@ -58,7 +62,11 @@ impl Plan {
                     [&edited, &listed].map(|value| if value.is_empty() { NO_VALUE } else { value });
                 let doubt = format!("{} is {in_plan} in the plan, but the list now has {in_list}", change.label);
                 let doubt = String::from_iter(doubt.chars().take(LONGEST_DOUBT));
-                change.conflict = Some(Conflict { listed: in_list.into(), path: Some(format!("{DOUBTS}{doubt}")) });
+                change.conflict = Some(Conflict {
+                    listed: readable(in_list),
+                    was: Some(readable(replaced)),
+                    path: Some(format!("{DOUBTS}{doubt}")),
+                });
                 Ok(doubts::add(&revision, &doubt, application, *field)?.source.into_text())
             }
             Edit::Trial { settings, .. } => {
@@ -71,7 +79,7 @@ impl Plan {
                     return Err(reason);
                 }
                 if change.edit.values_in(&self.name, &text) != listed {
-                    change.conflict = Some(Conflict { listed, path: None });
+                    change.conflict = Some(Conflict { listed: readable(&listed), was: None, path: None });
                 }
                 Ok(text)
             }
@@ -86,7 +94,7 @@ impl Plan {
         for (position, earlier) in self.changes.iter().enumerate() {
             let Some(Conflict { path: Some(path), .. }) = &earlier.conflict else { continue };
             if earlier.edit.cell() == edit.cell() {
-                if let Some(confirmed) = doubts::confirm(&Revision::of(&self.name, &text)?, path) {
+                if let Some(confirmed) = doubts::confirm(&Revision::of(&self.name, &text)?, path, None) {
                     text = confirmed?.source.into_text();
                 }
                 positions.push(position);

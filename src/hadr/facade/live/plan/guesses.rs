@@ -74,11 +74,16 @@ fn options(design: &Design, path: &str) -> Vec<Value> {
     choices.into_iter().map(|(value, text)| json!({"value": value, "text": text})).collect()
 }
 
-/// Finds the guess that gives a path its value, which is either at that path or is a shared default. A final
-/// `.duration` is ignored, since `promotion` is short for `promotion.duration`.
+/// Finds the guess that gives a path its value, which is either at that path or is a shared default.
 pub(super) fn guess_at<'d>(design: &'d Design, path: &str) -> Option<&'d Assumption> {
-    let is_same = |other: &String| other.trim_end_matches(".duration") == path.trim_end_matches(".duration");
+    let is_same = |other: &String| is_same_path(other, path);
     design.guessed().find(|guess| is_same(&guess.path) || design.takers(&guess.path).iter().any(is_same))
+}
+
+/// Whether two paths name one value. A final `.duration` is ignored, since `promotion` is short for
+/// `promotion.duration`.
+pub(super) fn is_same_path(one: &str, other: &str) -> bool {
+    one.trim_end_matches(".duration") == other.trim_end_matches(".duration")
 }
 
 /// Replaces a guess with a confirmed value. `path` is the path of a guess or of an heir in [`list`]. Unless

@@ -4,8 +4,8 @@
 //! confirms a value that the import guessed, whereas the other changes alter the design.
 //!
 //! [`edit`] writes one change into the text. [`importing`] reads a list, and [`record`] reads a saved plan.
-//! [`conversion`] restates an old plan for a new import. [`mod@bench`] holds a plan for `hadr serve`, whereas
-//! `hadr.html` keeps its plan in the browser.
+//! [`conversion`] restates an old plan for a new import, and [`correction`] lets the edit of a cell replace an answer.
+//! [`mod@bench`] holds a plan for `hadr serve`, whereas `hadr.html` keeps its plan in the browser.
 //!
 //! Invariants:
 //!
@@ -20,6 +20,7 @@ mod bench;
 mod cells;
 mod conflict;
 mod conversion;
+mod correction;
 mod doubts;
 mod edit;
 mod field;
@@ -27,6 +28,7 @@ mod guesses;
 mod importing;
 mod needs;
 mod protection;
+mod rates;
 mod record;
 mod revision;
 mod targets;
@@ -47,7 +49,7 @@ use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
 
 /// A scenario with its changes. It is the `Plan` of `player/types.js`.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Plan {
     /// The name of the file that "Save" writes.
@@ -63,7 +65,7 @@ pub struct Plan {
 }
 
 /// One change of a plan. Browsers and saved plans store changes, so their form must stay readable.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 struct Change {
     label: String,
     edit: Edit,
@@ -130,7 +132,7 @@ impl Plan {
     /// Returns the plan after a step, or the reason why the step is refused.
     pub fn after(&self, Step { change, replaces }: Step) -> Result<Self, String> {
         match replaces {
-            Some(position) => self.with_replaced(position, change),
+            Some(position) => self.with_replaced(position, Vec::from_iter(change)),
             None => self.with_added(change.ok_or("the step has no change")?),
         }
     }
@@ -144,24 +146,24 @@ impl Plan {
             answer.name_cells(&design);
         }
         let mut plan = self.clone();
-        plan.apply(change, self.list_design().as_ref())?;
-        Ok(plan)
+        plan.apply(change.clone(), self.list_design().as_ref())?;
+        Ok(self.instead_of_appending(&change, &plan)?.unwrap_or(plan))
     }
 
-    /// Replaces the change at a position, or reverts it if `change` is `None`. Fails if a later change then no longer
-    /// applies.
-    fn with_replaced(&self, position: usize, change: Option<Change>) -> Result<Self, String> {
+    /// Replaces the change at a position, or reverts it if there are no `replacements`. Fails if a later change then no
+    /// longer applies.
+    fn with_replaced(&self, position: usize, replacements: Vec<Change>) -> Result<Self, String> {
         if position >= self.changes.len() {
             return Err("the plan has no such change".into());
         }
-        let is_replaced = change.is_some();
+        let new_positions = position..position + replacements.len();
         let mut wanted = self.changes.clone();
-        wanted.splice(position..=position, change.map(Change::unapplied));
+        wanted.splice(position..=position, replacements.into_iter().map(Change::unapplied));
         let plan = self.with_changes(&wanted);
         for (index, (replayed, earlier)) in plan.changes.iter().zip(&wanted).enumerate() {
             // Only a change that has newly become refused is an error.
             let (Some(refusal), None) = (&replayed.refusal, &earlier.refusal) else { continue };
-            if is_replaced && index == position {
+            if new_positions.contains(&index) {
                 return Err(refusal.clone());
             }
             return Err(format!("a later change depends on this one: first revert “{}”", replayed.label));
@@ -301,6 +303,7 @@ impl Plan {
 pub(super) fn inputs(design: &Design) -> Value {
     let guesses = guesses::list(design);
     let mut open = doubts::paths(design);
+    open.extend(rates::paths(design));
     open.extend(guesses.iter().filter_map(|guess| guess["path"].as_str()).map(String::from));
     json!({"title": design.scenario.title, "cells": cells::all(design), "guesses": guesses, "open": open})
 }
