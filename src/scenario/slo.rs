@@ -111,11 +111,16 @@ impl<'a> SloReader<'a> {
         }
         // Version 1alpha has no `spec` in its indicators, and keeps ratios in the objectives.
         let metric = |key| self.indicator(slo).and_then(|sli| sli.get("spec").unwrap_or(sli).get(key));
-        let is_ratio = metric("ratioMetric").or(objective.get("ratioMetrics")).is_some();
+        let ratio = metric("ratioMetric").or(objective.get("ratioMetrics"));
         if let Some(limit) = metric("thresholdMetric") {
             return Some(Unsupported { place: limit.place, reason: THRESHOLD });
         }
-        if !is_ratio && let Some(limit) = first_stated(objective, &["op", "value"]) {
+        if let Some(query) = ratio.and_then(bucket_query) {
+            return Some(Unsupported { place: query.place, reason: THRESHOLD });
+        }
+        if ratio.is_none()
+            && let Some(limit) = first_stated(objective, &["op", "value"])
+        {
             return Some(Unsupported { place: limit.place, reason: THRESHOLD });
         }
         let time_slices = match slo.at("spec.budgetingMethod") {
@@ -199,6 +204,20 @@ impl<'a> SloReader<'a> {
             self.problems.warn(window.place, message, "a single window can miss a target that the average meets");
         }
     }
+}
+
+/// Returns the first query under a node that selects a bucket of a histogram. A ratio with such a query limits the
+/// value that the histogram measures, whether it counts the good events or the bad ones.
+fn bucket_query<'n, 't>(node: &'n Node<'t>) -> Option<&'n Node<'t>> {
+    if node.text().is_some_and(selects_bucket) { Some(node) } else { node.children().find_map(bucket_query) }
+}
+
+/// Whether a query has a label matcher such as `le="0.2"`. The bucket `+Inf` has all events, and so limits nothing.
+fn selects_bucket(query: &str) -> bool {
+    query.split(['{', ',']).skip(1).any(|matcher| {
+        let Some((label, bound)) = matcher.split_once('=') else { return false };
+        label.trim() == "le" && !bound.trim_start_matches(['~', ' ', '"', '\'', '\\', '+']).starts_with("Inf")
+    })
 }
 
 /// Returns the length of the time window: `duration: 28d`, or `count` and `unit` in version 1alpha.

@@ -56,6 +56,7 @@ fn an_availability_is_evaluated() {
         "objectives: {target: 0.995}",
         "budgetingMethod: RatioTimeslices, objectives: [{targetPercent: 99.5}]",
         "objectives: [{target: 0.995, value: 1, ratioMetrics: {}}]",
+        r#"objectives: {target: 0.995, ratioMetrics: {good: 'a{role="web"}', total: 'a_bucket{le="+Inf"}'}}"#,
     ] {
         let (settings, problems) = openslo(spec);
         assert_eq!(settings[1..], ["objectives.b={availability: {at_least: 99.5%, of: \"staff\"}}"]);
@@ -72,6 +73,11 @@ fn any_other_slo_is_named_as_left_out() {
         ("indicatorRef: latency, objectives: [{target: 0.99}]", "latency"),
         ("indicatorRef: elsewhere, objectives: [{op: lt, value: 2, target: 0.99}]", "latency"),
         ("indicator: {thresholdMetric: {}}, objectives: [{target: 0.99}]", "latency"),
+        (
+            r#"indicator: {ratioMetric: {good: {query: 'page_bucket{le="0.2"}'}}}, objectives: {target: 0.99}"#,
+            "latency",
+        ),
+        (r#"objectives: {target: 0.99, ratioMetrics: {bad: {query: 'a - b{job="x", le =~ "1|1.0"}'}}}"#, "latency"),
         ("budgetingMethod: Timeslices, objectives: [{target: 0.99}]", "budgeting method"),
         ("objectives: [{target: 0.99, compositeWeight: 2}]", "composite"),
         ("objective: [{target: 0.99}]", "no `objectives`"),
