@@ -17,6 +17,7 @@ use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
 use hadr_results::objective::remark::{Effect, Remark};
 use hadr_scenario::model::Writers;
+use hadr_scenario::query::find::host_pools;
 use hadr_scenario::{Scenario, without_place};
 use hadr_sim::engine::TICK;
 use hadr_sim::system::graph::{PoolId, PoolKind};
@@ -144,7 +145,7 @@ fn destroyed_back_ends(pass: &mut Pass, evidence: &Evidence) {
 
 /// Asks whether a needed service has a primary, if it is named like a data store and has several instances, but the
 /// file says nothing of a primary or of data. If one instance were a primary without a failover, its failure would last
-/// until the repair.
+/// until the repair. Hosts serve no requests, so they have no primary, whatever their name.
 fn stores_without_failover(pass: &mut Pass, evidence: &Evidence) {
     let objective = pass.objective;
     let system = evidence.system();
@@ -156,7 +157,8 @@ fn stores_without_failover(pass: &mut Pass, evidence: &Evidence) {
         let key = format!("services.{}.stateful", spec.base);
         let is_asked = asked.contains(&&spec.base);
         let looks_like_cluster = spec.instances.iter().count() >= 2 && Scenario::has_data_name(&spec.name);
-        if !is_silent || !looks_like_cluster || is_asked {
+        let is_host = || scenario.services.values().any(|guest| host_pools(scenario, guest).contains(&*spec.name));
+        if !is_silent || !looks_like_cluster || is_asked || is_host() {
             continue;
         }
         let mut failures = Vec::from_iter(evidence.covered_by(objective).into_iter().map(|(case, _)| case));

@@ -486,6 +486,21 @@ fn a_database_that_is_taken_as_a_pool() {
     assert_condition(&text, "taken_as_pool", Some(10.0), &["services.sql.stateful=false"]);
 }
 
+/// The mirror is promoted after the timeout of 10 s, one ping of 1 s, and 2 s of promotion.
+#[test]
+fn hosts_that_are_named_like_a_database_have_no_primary() {
+    let text = "hadr: 1
+services:
+  sql: {instances: 2}
+  orders: {runs_on: sql, instances: 2, failover: {like: sql-mirroring, witness: arbiter}}
+  arbiter: {}
+users: {staff: {count: 100, enter: orders}}
+objectives: {o: {rto: 1 min}}";
+    let report = judge(text, &[]);
+    assert_eq!((report.objectives[0].verdict, field(&report, "kind")), (Held::Met, Vec::new()));
+    assert!((12.0..=13.0).contains(&report.objectives[0].value), "{}", report.objectives[0].value);
+}
+
 #[test]
 fn a_second_failure_during_a_failover_counts_the_users_of_both() {
     let text = "
