@@ -8,6 +8,7 @@ mod attributes;
 mod aws;
 mod cells;
 mod commands;
+mod cycles;
 mod data;
 mod disasters;
 mod entry;

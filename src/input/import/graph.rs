@@ -3,22 +3,12 @@
 //! A scenario allows no cycles and only a limited depth, so some dependencies may be dropped, each with a warning.
 
 use super::topology::{Entry, Origin, ServiceId, Topology};
-use hadr_core::graph::reachable;
-use std::collections::{BTreeMap, VecDeque};
+use hadr_core::graph::{postorder, reachable};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// The longest chain of dependencies that is kept. It leaves room for pools and hosts below the language's limit of 100
 /// layers.
 const MAX_LAYERS: usize = 90;
-
-/// How far the search of [`break_cycles`] has got with a service.
-#[derive(Clone, Copy, PartialEq)]
-enum Visit {
-    New,
-    /// The search has entered the service, and has not yet left it.
-    Open,
-    /// The search has left the service, which has this many layers below it.
-    Done(usize),
-}
 
 /// Returns the services that an entry uses or needs.
 pub(super) fn edges(entry: &Entry) -> impl DoubleEndedIterator<Item = ServiceId> {
@@ -49,61 +39,126 @@ fn forwarded(topology: &Topology, caller: &Entry) -> Vec<ServiceId> {
     needs
 }
 
-/// A pending step of the depth-first search in [`break_cycles`].
-enum SearchStep {
-    Enter(ServiceId),
-    Leave(ServiceId),
+/// How well the input shows a dependency.
+#[derive(Clone, Copy, PartialEq)]
+enum Evidence {
+    Read,
+    Guessed,
+    /// See [`Entry::hinted`].
+    Hinted,
 }
 
-/// Drops the dependencies that close a cycle, or that make a chain longer than [`MAX_LAYERS`].
-///
-/// The search is depth first, and starts at the users, so that each cycle loses the dependency that points back toward
-/// them.
-pub(super) fn break_cycles(topology: &mut Topology) {
-    let mut visits = vec![Visit::New; topology.services.len()];
-    let roots: Vec<_> = topology.users.iter().flat_map(edges).chain((0..visits.len()).map(ServiceId)).collect();
-    let mut stack: Vec<SearchStep> = roots.into_iter().rev().map(SearchStep::Enter).collect();
-    while let Some(step) = stack.pop() {
-        match step {
-            SearchStep::Enter(id) if visits[id.0] == Visit::New => {
-                visits[id.0] = Visit::Open;
-                let closes_cycle = |topology: &Topology, need| leads_back(topology, &visits, need);
-                drop_needs(topology, id, "dependencies dropped to break a cycle", closes_cycle);
-                stack.push(SearchStep::Leave(id));
-                stack.extend(edges(&topology[id]).rev().map(SearchStep::Enter));
-            }
-            SearchStep::Enter(_) => {}
-            SearchStep::Leave(id) => {
-                let layers = |need: ServiceId| if let Visit::Done(below) = visits[need.0] { below + 1 } else { 0 };
-                let is_too_deep = |_: &Topology, need| layers(need) > MAX_LAYERS;
-                drop_needs(topology, id, "dependencies dropped from a chain of over 90", is_too_deep);
-                visits[id.0] = Visit::Done(edges(&topology[id]).map(layers).max().unwrap_or(0));
-            }
+impl Evidence {
+    fn of(caller: &Entry, need: ServiceId) -> Self {
+        match caller.needs[&need] {
+            Origin::Read(_) => Self::Read,
+            Origin::Guessed(_) if caller.hinted.contains(&need) => Self::Hinted,
+            Origin::Guessed(_) => Self::Guessed,
         }
     }
 }
 
-/// Returns whether a dependency on this service closes a cycle, directly or through its members and hosts. A service
-/// cannot give up a member or a host, so the dependency on that service is dropped instead.
-fn leads_back(topology: &Topology, visits: &[Visit], id: ServiceId) -> bool {
-    match visits[id.0] {
-        Visit::New => topology[id].uses.iter().any(|used| leads_back(topology, visits, *used)),
-        visit => visit == Visit::Open,
+/// A dependency that the scenario cannot have.
+struct Dropped {
+    caller: ServiceId,
+    need: ServiceId,
+    evidence: Evidence,
+}
+
+/// Drops the dependencies that close a cycle, or that make a chain longer than [`MAX_LAYERS`].
+///
+/// If some users then no longer depend on a service although more than a hint says that they do, the figures are too
+/// good, so its caller gets an open question.
+pub(super) fn make_valid(topology: &mut Topology) {
+    let mut dropped = break_cycles(topology);
+    dropped.extend(cut_chains(topology));
+    dropped.retain(|dropped| dropped.evidence != Evidence::Hinted);
+    if dropped.is_empty() {
+        return;
+    }
+    let mut callers = BTreeSet::new();
+    for users in &topology.users {
+        let reached = reachable(edges(users), |id| edges(&topology[id]));
+        let is_lost = |dropped: &&Dropped| reached.contains(&dropped.caller) && !reached.contains(&dropped.need);
+        callers.extend(dropped.iter().filter(is_lost).map(|dropped| dropped.caller));
+    }
+    for caller in callers {
+        topology.ask_about("these are taken to work without a dependency that had to be dropped", caller);
     }
 }
 
-fn drop_needs(
-    topology: &mut Topology,
-    caller: ServiceId,
-    warning: &'static str,
-    is_dropped: impl Fn(&Topology, ServiceId) -> bool,
-) {
-    let dropped: Vec<ServiceId> =
-        topology[caller].needs.keys().copied().filter(|need| is_dropped(topology, *need)).collect();
-    for need in dropped {
-        topology[caller].needs.remove(&need);
-        topology.warn(warning, &format!("{} -> {}", topology[caller].name, topology[need].name));
+/// Drops from each cycle the dependency with the weakest evidence. Among equals, that is the one which points back
+/// toward the users.
+///
+/// The dependencies are accepted one by one, the strongest first, unless they would close a cycle. A service cannot
+/// give up a member or a host, so those count from the start.
+fn break_cycles(topology: &mut Topology) -> Vec<Dropped> {
+    let order = from_users(topology);
+    let mut callers = vec![Vec::new(); topology.services.len()];
+    for &id in &order {
+        for used in &topology[id].uses {
+            callers[used.0].push(id);
+        }
     }
+    let mut dropped = Vec::new();
+    for evidence in [Evidence::Read, Evidence::Guessed, Evidence::Hinted] {
+        for &caller in &order {
+            let mut needs = Vec::from_iter(topology[caller].needs.keys().copied());
+            needs.retain(|need| Evidence::of(&topology[caller], *need) == evidence);
+            if needs.is_empty() {
+                continue;
+            }
+            let above = reachable([caller], |id| callers[id.0].iter().copied());
+            for need in needs {
+                if above.contains(&need) {
+                    dropped.push(drop_need(topology, caller, need, "dependencies dropped to break a cycle"));
+                } else {
+                    callers[need.0].push(caller);
+                }
+            }
+        }
+    }
+    dropped
+}
+
+/// Returns all services in the order in which a depth-first search from the users enters them.
+fn from_users(topology: &Topology) -> Vec<ServiceId> {
+    let mut is_entered = vec![false; topology.services.len()];
+    let mut pending: Vec<_> =
+        topology.users.iter().flat_map(edges).chain((0..is_entered.len()).map(ServiceId)).collect();
+    pending.reverse();
+    let mut order = Vec::new();
+    while let Some(id) = pending.pop() {
+        if !std::mem::replace(&mut is_entered[id.0], true) {
+            order.push(id);
+            pending.extend(edges(&topology[id]).rev());
+        }
+    }
+    order
+}
+
+/// Drops each dependency on a service that has [`MAX_LAYERS`] layers below it. There must be no cycle.
+fn cut_chains(topology: &mut Topology) -> Vec<Dropped> {
+    let targets = Vec::from_iter(topology.services.iter().map(|entry| edges(entry).map(|id| id.0 as u32).collect()));
+    let mut layers_below = vec![0; targets.len()];
+    let mut dropped = Vec::new();
+    for number in postorder(&targets, &Vec::from_iter(0..targets.len() as u32)) {
+        let caller = ServiceId(number as usize);
+        let mut too_deep = Vec::from_iter(topology[caller].needs.keys().copied());
+        too_deep.retain(|need| layers_below[need.0] >= MAX_LAYERS);
+        for need in too_deep {
+            dropped.push(drop_need(topology, caller, need, "dependencies dropped from a chain of over 90"));
+        }
+        layers_below[caller.0] = edges(&topology[caller]).map(|need| layers_below[need.0] + 1).max().unwrap_or(0);
+    }
+    dropped
+}
+
+fn drop_need(topology: &mut Topology, caller: ServiceId, need: ServiceId, warning: &'static str) -> Dropped {
+    let evidence = Evidence::of(&topology[caller], need);
+    topology[caller].needs.remove(&need);
+    topology.warn(warning, &format!("{} -> {}", topology[caller].name, topology[need].name));
+    Dropped { caller, need, evidence }
 }
 
 /// Returns the names of the services whose failure no user would notice.

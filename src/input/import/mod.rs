@@ -452,7 +452,7 @@ fn finish(
         entry::guess(&mut topology, hints);
     }
     graph::follow_forwarding(&mut topology);
-    graph::break_cycles(&mut topology);
+    graph::make_valid(&mut topology);
     readers::apply(&mut topology);
     links::add(&mut topology);
     let is_valid = |topology: &Topology| hadr_scenario::read("", write::scenario(topology, title).as_bytes()).is_ok();

@@ -80,6 +80,8 @@ pub(super) struct Entry {
     pub settings: Vec<(&'static str, Value, Origin)>,
     /// The services that the entry needs.
     pub needs: BTreeMap<ServiceId, Origin>,
+    /// Those of [`Self::needs`] at which the input only hints, as by a name that may not be an address.
+    pub hinted: BTreeSet<ServiceId>,
     /// The services that the entry's settings name, such as its members, hosts and voters, or the service that users
     /// enter.
     pub uses: Vec<ServiceId>,
@@ -221,12 +223,21 @@ impl Topology {
     pub fn need(&mut self, caller: ServiceId, needs: impl IntoIterator<Item = ServiceId>, origin: Origin) {
         for need in needs {
             if self[caller].needs.len() >= MAX_NEEDS && !self[caller].needs.contains_key(&need) {
-                return self.warn_about("only the first 50 dependencies were kept", caller);
+                return self.ask_about("only the first 50 dependencies were kept", caller);
             }
             if need != caller && self[need].uses.binary_search(&caller).is_err() {
                 self[caller].needs.entry(need).or_insert(origin);
+                self[caller].hinted.remove(&need);
             }
         }
+    }
+
+    /// Works like [`Self::need`], for dependencies at which the input only hints. A cycle loses these first.
+    pub fn may_need(&mut self, caller: ServiceId, needs: impl IntoIterator<Item = ServiceId>, origin: Origin) {
+        let new = Vec::from_iter(needs.into_iter().filter(|need| !self[caller].needs.contains_key(need)));
+        self.need(caller, new.iter().copied(), origin);
+        let Entry { needs, hinted, .. } = &mut self[caller];
+        hinted.extend(new.into_iter().filter(|need| needs.contains_key(need)));
     }
 
     /// Returns the zones that a service, or else its hosts, may use.

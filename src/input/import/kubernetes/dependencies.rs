@@ -96,13 +96,15 @@ struct HostScan<'e, 'a> {
     /// The workload or ConfigMap, in whose namespace the names are resolved.
     owner: ObjectName<'a>,
     found: BTreeSet<EndpointTarget>,
+    /// The services that are found by a word which is clearly a host name. Any other may be that of a table or a queue.
+    addressed: BTreeSet<ServiceId>,
     /// Whether a setting names a Service without pods.
     names_empty_service: bool,
 }
 
 impl<'e, 'a> HostScan<'e, 'a> {
     fn new(endpoints: &'e Endpoints<'e>, owner: ObjectName<'a>) -> Self {
-        Self { endpoints, owner, found: BTreeSet::new(), names_empty_service: false }
+        Self { endpoints, owner, found: BTreeSet::new(), addressed: BTreeSet::new(), names_empty_service: false }
     }
 
     /// Makes `caller` need the targets that were found. `collectors` are the services that collect telemetry.
@@ -130,12 +132,18 @@ impl<'e, 'a> HostScan<'e, 'a> {
             }
             if collectors.contains(&service) && !collectors.contains(&caller) {
                 topology.warn(telemetry::WARNING, &format!("{} -> {}", topology[caller].name, topology[service].name));
-            } else if targets.iter().filter(|target| target.pod.is_some()).count() > 1 {
-                // A client that lists several pods can use any of them.
-                topology.need(caller, [service], origin);
+                continue;
+            }
+            // A client that lists several pods can use any of them.
+            let needs = if targets.iter().filter(|target| target.pod.is_some()).count() > 1 {
+                vec![service]
             } else {
-                let needs = Vec::from_iter(targets.iter().map(|target| pods.service(*target, topology)));
+                targets.iter().map(|target| pods.service(*target, topology)).collect()
+            };
+            if self.addressed.contains(&service) {
                 topology.need(caller, needs, origin);
+            } else {
+                topology.may_need(caller, needs, origin);
             }
         }
     }
@@ -151,7 +159,10 @@ impl<'e, 'a> HostScan<'e, 'a> {
                 // CloudNativePG keeps the connection string of a cluster in the Secret `CLUSTER-app`, so its name
                 // suffices.
                 match self.endpoints.resolve(self.owner.namespace, secret) {
-                    Some(database) if secret.ends_with("-app") => _ = self.found.insert(database),
+                    Some(database) if secret.ends_with("-app") => {
+                        self.found.insert(database);
+                        self.addressed.insert(database.service);
+                    }
                     _ => self.warn("addresses in Secrets are not read, so dependencies may be missing", name, topology),
                 }
             }
@@ -190,6 +201,7 @@ impl<'e, 'a> HostScan<'e, 'a> {
             return;
         }
         let is_telemetry = telemetry::is_setting(key) || telemetry::is_setting(label);
+        let names_host = contains_any(key, &HOST_WORDS);
 
         if let Some(target) = self.endpoints.resolve(namespace, host) {
             let role = topology[target.service].role;
@@ -202,11 +214,15 @@ impl<'e, 'a> HostScan<'e, 'a> {
             } else {
                 topology.record_call(target.service, host);
                 self.found.insert(target);
+                // The name of a file, such as `server.conf`, says nothing about each word in it.
+                let is_announced = contains_any(label, &HOST_WORDS) || (names_host && !value.trim().contains('\n'));
+                if is_address || is_announced || host.contains('.') {
+                    self.addressed.insert(target.service);
+                }
             }
             return;
         }
 
-        let names_host = contains_any(key, &HOST_WORDS);
         // A `$` at the end is what remains of a variable that could not be expanded.
         let ends_in_variable = host.ends_with(".$") || (names_host && host.ends_with("-$"));
         let is_clearly_host = is_address || (names_host && is_bare);

@@ -119,6 +119,7 @@ impl<'s, 'n, 'a> Pods<'s, 'n, 'a> {
                 continue;
             }
             topology[pod].needs = topology[set].needs.clone();
+            topology[pod].hinted = topology[set].hinted.clone();
             let stateful = topology[set].get("stateful").cloned();
             topology[pod].set("stateful", stateful, Origin::Guessed("no other pod is known to have its data"));
         }

@@ -57,7 +57,7 @@ pub(super) fn import<'a>(builder: &mut Builder<'a, '_>, servers: &[Servers<'a>])
         }
         let groups: BTreeSet<_> = resources.iter().flat_map(|resource| security_groups(builder, resource)).collect();
         let needs = groups.iter().filter_map(|group| admitting.get(group)).flatten().copied();
-        builder.topology.need(*service, needs, Origin::Guessed("admitted by a security group"));
+        builder.topology.may_need(*service, needs, Origin::Guessed("admitted by a security group"));
     }
 }
 
