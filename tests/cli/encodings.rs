@@ -1,6 +1,6 @@
 //! Every reader decodes text alike.
 
-use crate::support::{Outcome, assert_says, hadr_in, read_text, temp_dir};
+use crate::support::{Outcome, assert_omits, assert_says, command, read_text, temp_dir};
 use std::fs;
 
 const SHOP: &str = "hadr: 1\nservices: {web: {instances: 2}}\nusers: {all: {count: 10, enter: web}}\n\
@@ -37,19 +37,36 @@ impl Input {
     }
 
     fn run(&self, content: &[u8]) -> Outcome {
+        self.run_in("C", content)
+    }
+
+    fn run_in(&self, locale: &str, content: &[u8]) -> Outcome {
         let directory = temp_dir();
         fs::write(directory.path().join("shop.yaml"), SHOP).expect("writable");
         fs::write(directory.path().join(self.file), content).expect("writable");
-        hadr_in(directory.path(), self.command)
+        Outcome::of(command(self.command).current_dir(&directory).env_remove("LANGUAGE").env("LC_ALL", locale))
     }
 
-    /// Asserts that the content is read like the same text in UTF-8.
-    fn assert_reads(&self, name: &str, content: &[u8]) {
+    /// Asserts that the content is read like the same text in UTF-8, with a warning if it is in this other encoding.
+    fn assert_reads(&self, name: &str, content: &[u8], encoding: Option<&str>) {
         let expected = self.run(&self.with_name(name.as_bytes())).exits(0);
         let actual = self.run(content).exits(0);
         assert_says(&actual.stdout, &[name]);
-        assert_eq!((actual.stdout, actual.stderr), (expected.stdout, expected.stderr));
+        let Some(encoding) = encoding else {
+            assert_omits(&actual.stderr, &["Unicode"]);
+            return assert_eq!((actual.stdout, actual.stderr), (expected.stdout, expected.stderr));
+        };
+        assert_names_encoding(&actual, encoding);
+        // A fit has its warnings in its result, below all that was read.
+        let read = |outcome: &Outcome| outcome.stdout.split("\n! ").next().map(String::from);
+        assert_eq!(read(&actual), read(&expected));
     }
+}
+
+#[track_caller]
+fn assert_names_encoding(outcome: &Outcome, encoding: &str) {
+    let words = [&*format!("is not in Unicode, and was read as {encoding}"), "save the file as UTF-8"];
+    assert_says(&format!("{}{}", outcome.stdout, outcome.stderr), &words);
 }
 
 fn utf16(text: &str) -> [Vec<u8>; 2] {
@@ -61,7 +78,7 @@ fn utf16(text: &str) -> [Vec<u8>; 2] {
 fn short_files_in_windows_1252_keep_their_signs_and_umlauts() {
     for input in [Input::scenario(), Input::list(), Input::log()] {
         for (name, bytes) in WESTERN {
-            input.assert_reads(name, &input.with_name(bytes));
+            input.assert_reads(name, &input.with_name(bytes), Some("windows-1252"));
         }
     }
 }
@@ -69,7 +86,40 @@ fn short_files_in_windows_1252_keep_their_signs_and_umlauts() {
 #[test]
 fn a_list_in_windows_1251_is_recognized() {
     let list = Input::list();
-    list.assert_reads("Бухгалтерия", &list.with_name(b"\xc1\xf3\xf5\xe3\xe0\xeb\xf2\xe5\xf0\xe8\xff"));
+    list.assert_reads(
+        "Бухгалтерия",
+        &list.with_name(b"\xc1\xf3\xf5\xe3\xe0\xeb\xf2\xe5\xf0\xe8\xff"),
+        Some("windows-1251"),
+    );
+}
+
+/// Only on Linux does the environment set the locale. ISO-8859-2 has the same `ł` as Windows-1250.
+#[cfg(target_os = "linux")]
+#[test]
+fn the_locale_decides_for_a_list_or_a_log_but_not_for_a_scenario() {
+    for (input, in_poland) in [(Input::list(), "Płace"), (Input::log(), "Płace"), (Input::scenario(), "P³ace")] {
+        for (locale, name) in [("pl_PL.UTF-8", in_poland), ("en_US.UTF-8", "P³ace"), ("pl", "P³ace")] {
+            let outcome = input.run_in(locale, &input.with_name(b"P\xb3ace")).exits(0);
+            assert_says(&outcome.stdout, &[name]);
+            assert_names_encoding(&outcome, if name == "Płace" { "ISO-8859-2" } else { "windows-1252" });
+        }
+    }
+}
+
+#[test]
+fn every_command_names_a_guessed_encoding_even_if_it_fails() {
+    let other = |file, text: &str, command| Input { file, text: text.into(), command };
+    let slo = "kind: SLO\nmetadata: {name: NAME}\nspec: {objectives: [{target: 0.9}]}\n";
+    for input in [
+        other("a.csv", &Input::list().text, "check a.csv"),
+        other("a.csv", &Input::list().text, "import a.csv --column rto=Limit"),
+        other("a.csv", &Input::log().text, "fit shop.yaml a.csv --map other=web"),
+        other("a.csv", "what,measured\nNAME,1 h\n", "plan shop.yaml --measured a.csv"),
+        other("a.yaml", &Input::scenario().text, "show a.yaml -P services.web.instances=3"),
+        other("a.yaml", slo, "run shop.yaml --slo a.yaml"),
+    ] {
+        assert_names_encoding(&input.run(&input.with_name(b"Z\xfcrich")), "windows-1252");
+    }
 }
 
 #[test]
@@ -77,7 +127,7 @@ fn a_list_in_windows_1251_is_recognized() {
 fn utf_16_is_read_with_its_byte_order_mark() {
     for input in [Input::scenario(), Input::list(), Input::log()] {
         for content in utf16(&format!("\u{feff}{}", input.text.replace("NAME", "Zürich"))) {
-            input.assert_reads("Zürich", &content);
+            input.assert_reads("Zürich", &content, None);
         }
     }
 }

@@ -95,6 +95,9 @@ pub struct Imported {
     pub not_understood: Vec<String>,
     /// Services that no user depends on. If a dependency was missed, the results are too optimistic.
     pub unreached: Vec<String>,
+    /// Those of [`Self::warnings`] that name the guessed encoding of a file.
+    #[doc(hidden)]
+    pub encoding_warnings: Vec<String>,
 }
 
 /// Why the input gives no scenario. Its text says how to fix it.
@@ -220,10 +223,21 @@ fn attempt(files: &[(&str, &[u8])], options: &Options, hints: &Hints) -> Result<
     let files = without_lock_files(files);
     let inputs = files.iter().map(|(name, bytes)| Document::open(name, bytes)).collect::<Result<Vec<_>, _>>();
     let inputs = inputs.map_err(|problem| without_remedy(table_error(problem).error))?;
-    convert(&inputs, options, hints).map_err(|Refusal { error, remedies }| {
-        let remedy = working_options(&inputs, options.clone(), hints, remedies);
-        Box::new(Refused { error, remedy })
-    })
+    let encoding_warnings = Vec::from_iter(inputs.iter().filter_map(|input| input.encoding_warning.clone()));
+    match convert(&inputs, options, hints) {
+        Ok(imported) => {
+            let warnings = [encoding_warnings.clone(), imported.warnings].concat();
+            Ok(Imported { warnings, encoding_warnings, ..imported })
+        }
+        Err(Refusal { mut error, remedies }) => {
+            // A wrong encoding may be why a header or a cell is not understood.
+            if let Error::Table { mistakes } = &mut error {
+                mistakes.extend(encoding_warnings);
+            }
+            let remedy = working_options(&inputs, options.clone(), hints, remedies);
+            Err(Box::new(Refused { error, remedy }))
+        }
+    }
 }
 
 /// Adds the remedies of each refusal to the options until the import succeeds. Returns `None` if it never does.

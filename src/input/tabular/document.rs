@@ -5,7 +5,7 @@ use super::file::File;
 use super::part::TablePart;
 use super::{delimited, markdown, workbook};
 use hadr_core::phrase::{quote, some_of};
-use hadr_core::text::{HAS_NULL, decode, is_binary_document};
+use hadr_core::text::{Decoded, HAS_NULL, SAVE_AS_UTF_8, is_binary_document};
 use std::borrow::Cow;
 
 pub(crate) struct Document<'t> {
@@ -16,6 +16,8 @@ pub(crate) struct Document<'t> {
     parts: Vec<TablePart>,
     /// Whether the file is an archive or a PDF, for which each reader has its own advice.
     pub is_binary: bool,
+    /// A sentence without a period, if the encoding of the file had to be guessed.
+    pub encoding_warning: Option<String>,
 }
 
 impl<'t> Document<'t> {
@@ -28,10 +30,13 @@ impl<'t> Document<'t> {
         let sheets =
             workbook::read(bytes, is_named_like_table).map_err(|problem| format!("{} {problem}", quote(name)))?;
         if let Some(parts) = sheets {
-            return Ok(Self { name, text: "".into(), parts, is_binary: false });
+            return Ok(Self { name, text: "".into(), parts, is_binary: false, encoding_warning: None });
         }
-        let text = decode(bytes);
+        let decoded = Decoded::new(bytes, user_region().as_deref());
         let is_binary = is_binary_document(bytes);
+        let warning = |doubt| format!("{} {doubt}: {SAVE_AS_UTF_8} (in Excel, as “CSV UTF-8”)", quote(name));
+        let encoding_warning = decoded.doubt().filter(|_| !is_binary).map(warning);
+        let text = decoded.text;
         if !is_binary && text.contains('\0') {
             return Err(format!("{} {HAS_NULL}", quote(name)));
         }
@@ -40,7 +45,7 @@ impl<'t> Document<'t> {
         let has_tables = is_page || (!is_data && markdown::is_page(&text));
         let parts = if has_tables { markdown::read(&text) } else { Vec::new() };
         let text = delimited::without_empty_columns(&text).map_or(text, Cow::Owned);
-        Ok(Self { name, text, parts, is_binary })
+        Ok(Self { name, text, parts, is_binary, encoding_warning })
     }
 
     pub fn has_parts(&self) -> bool {
@@ -49,6 +54,11 @@ impl<'t> Document<'t> {
 
     pub fn is_workbook(&self) -> bool {
         self.parts.iter().any(|part| part.kind.is_sheet())
+    }
+
+    /// Returns the first heading of a Markdown page.
+    pub fn heading(&self) -> Option<String> {
+        markdown::first_heading(&self.text)
     }
 
     /// Returns the whole text as one file.
@@ -90,6 +100,13 @@ impl<'t> Document<'t> {
         }
         parts
     }
+}
+
+/// Returns the region of the user's locale in lower case, such as `pl` for `pl-PL`.
+fn user_region() -> Option<String> {
+    let locale = sys_locale::get_locale()?;
+    let is_region = |subtag: &&str| subtag.len() == 2 && subtag.bytes().all(|byte| byte.is_ascii_alphabetic());
+    locale.split('-').skip(1).find(is_region).map(str::to_ascii_lowercase)
 }
 
 /// Drops the lock files of open workbooks, which a pattern such as `*.xlsx` also matches. If there are no other files,

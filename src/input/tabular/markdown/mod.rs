@@ -78,6 +78,10 @@ pub(super) fn read(text: &str) -> Vec<TablePart> {
     tables
 }
 
+pub(super) fn first_heading(text: &str) -> Option<String> {
+    lines(text, Parser::new_ext(text, EXTENSIONS)).into_iter().find_map(|line| line.heading)
+}
+
 /// Splits a page into lines, and marks those that are headings, code or comments.
 fn lines<'t>(text: &'t str, page: Parser) -> Vec<PageLine<'t>> {
     let content = |line: &'t str| line.trim_start_matches(['>', ' ', '\t']).trim_end();
