@@ -125,7 +125,8 @@ fn every_row_is_accounted_for() {
     let flags = "map sh*=web; skip impact=minor; skip id=12";
     let found = fit(log, flags);
     // Rows 2 to 4 overlap or touch.
-    assert_eq!((found.fits.len(), found.fits[0].outages, found.fits[0].total_downtime), (1, 2, 3.0 * HOUR));
+    assert_eq!((found.fits.len(), found.fits[0].outages, found.fits[0].total_downtime), (2, 2, 3.0 * HOUR));
+    assert_eq!((&*found.fits[1].service, found.fits[1].outages, found.fits[1].total_downtime), ("db", 1, HOUR));
     let screen = hadr::view::calibration(&try_fit(SHOP, log, flags).expect("a fit").report, false, false);
     let uses = "4 fitted, 1 outside the period, 1 unmapped (mail), 2 filtered, 1 planned (4.0 h), \
                 2 of zero or negative length, 1 never closed, 1 superseded by a later row, 1 without a date";

@@ -72,6 +72,8 @@ pub(in crate::fit) struct Labeled {
     pub start: f64,
     pub end: f64,
     pub weight: f64,
+    /// Whether another outage stands for the same row.
+    pub is_copy: bool,
 }
 
 impl Categories {
@@ -113,7 +115,7 @@ impl Categories {
             };
             let counted_until = if value.last_owner == Some(outage.owner) { value.counted_until } else { outage.start };
             let added = (outage.end - outage.start.max(counted_until)).max(0.0);
-            value.rows += 1;
+            value.rows += usize::from(!outage.is_copy);
             value.downtime += added;
             value.weighted += outage.weight * added;
             value.last_owner = Some(outage.owner);

@@ -56,6 +56,8 @@ pub(in crate::fit) struct Incident {
     pub offset: u32,
     pub labels: Labels,
     pub used_as: RowUse,
+    /// Whether this is a copy for a further service or host that the row names, and so does not count as a row.
+    pub is_copy: bool,
 }
 
 impl Incident {
@@ -66,7 +68,16 @@ impl Incident {
     }
 
     pub fn undated(offset: u32) -> Self {
-        Self { start: 0.0, end: 0.0, host: 0, target: 0, offset, labels: Labels::NONE, used_as: RowUse::Undated }
+        Self {
+            start: 0.0,
+            end: 0.0,
+            host: 0,
+            target: 0,
+            offset,
+            labels: Labels::NONE,
+            used_as: RowUse::Undated,
+            is_copy: false,
+        }
     }
 }
 

@@ -3,8 +3,11 @@
 //! A row counts as an outage if it has a date, passes the filters, has a *subject* (what was down) that maps to a
 //! *target* (a service of the scenario), and is not marked as planned work or as uptime. Any other row is kept too,
 //! with the reason why it does not count, so that the report can account for all rows.
+//!
+//! An outage that names several services or hosts gets a *copy* for each but the first. The copies are made last, so
+//! that ids, states and totals deal only with rows.
 
-use super::categories::{Categories, Slot};
+use super::categories::{Categories, Owner, Slot};
 use super::columns::{Checks, LogColumns, LogHeader, StateColumn};
 use super::doubts::{Context, Doubts};
 use super::ids::{Ids, Relation, identifies};
@@ -14,14 +17,14 @@ use super::pairing::StateLog;
 use super::planned::PlannedWork;
 use super::selection::{Selection, ValueCounts};
 use super::table::{MAX_ROWS, RowError, TOO_MANY_ROWS, Table};
-use super::targets::{Mapping, TargetId, Targets};
+use super::targets::{Mapping, Mappings, TargetId, Targets};
 use super::timing::{RowTimes, TimeDoubt, Timing};
 use super::totals::Totals;
 use crate::cells::date_words::is_total;
 use crate::cells::dates::{is_time, is_time_suffix};
 use crate::fit::options::{FitError, FitOptions};
 use crate::fit::pattern::comparison_key;
-use crate::tabular::{cell, count_numbers, has_digit, may_be_list, parts, values};
+use crate::tabular::{cell, count_numbers, has_digit, values};
 use csv::StringRecord;
 use hadr_core::phrase::{plural, quote};
 use smallvec::SmallVec;
@@ -31,7 +34,7 @@ type CellTexts<'r> = SmallVec<&'r str, 4>;
 
 /// What the rows of all files add up to.
 pub(in crate::fit) struct LogRows {
-    /// The incidents, one for each row.
+    /// The incidents: one for each row, and its copies.
     pub incidents: Vec<Incident>,
     /// The first and the last time of any row, which show how long the log was kept.
     pub span: Option<TimeSpan>,
@@ -70,6 +73,14 @@ pub(super) struct Reader<'r> {
     /// The byte offset of the first row without a date.
     undated: Option<usize>,
     reused_ids: Option<ReusedIds>,
+    copies: Vec<PendingCopy>,
+}
+
+/// A further service or host that a row names.
+struct PendingCopy {
+    /// The position of the row in [`LogRows::incidents`].
+    position: usize,
+    owner: Owner,
 }
 
 /// A column whose values are kept, and its slot among the categories.
@@ -133,6 +144,7 @@ impl<'r> Reader<'r> {
             unmeasured: Vec::new(),
             undated: None,
             reused_ids: None,
+            copies: Vec::new(),
         })
     }
 
@@ -145,7 +157,7 @@ impl<'r> Reader<'r> {
         }
         self.choose_labeled_columns(&mut rows.categories);
         let mut add = |row: &StringRecord, at: usize| {
-            if rows.incidents.len() >= MAX_ROWS {
+            if rows.incidents.len() + self.copies.len() >= MAX_ROWS {
                 return Err(format!("{} {TOO_MANY_ROWS}", quote(table.file.name)));
             }
             let incident =
@@ -183,6 +195,12 @@ impl<'r> Reader<'r> {
             }
         }
         rows.warnings.extend(self.warnings(&header));
+        for PendingCopy { position, owner: Owner { target, host } } in self.copies {
+            let incident = rows.incidents[position];
+            if incident.used_as == RowUse::Outage {
+                rows.incidents.push(Incident { target, host, is_copy: true, ..incident });
+            }
+        }
         Ok(())
     }
 
@@ -241,10 +259,10 @@ impl<'r> Reader<'r> {
             return Ok(incident);
         }
         let subjects: CellTexts = values(row, &columns.subjects).collect();
-        let target = self.target(&subjects, is_selected, rows, targets);
+        let mappings = self.mappings(&subjects, is_selected, rows, targets);
         incident.used_as = if !is_selected {
             RowUse::Filtered
-        } else if target.is_none() && kind.used_as != RowUse::Uptime {
+        } else if mappings.is_empty() && kind.used_as != RowUse::Uptime {
             RowUse::Unmapped
         } else {
             kind.used_as
@@ -264,12 +282,17 @@ impl<'r> Reader<'r> {
         };
         incident.start = times.start;
         incident.end = times.end;
-        if let Some(Mapping { target, subject }) = target {
-            incident.target = target;
-            incident.host =
-                if targets.all[target as usize].fleet.is_some() { host(subject, rows.incidents.len()) } else { 0 };
+        let position = rows.incidents.len();
+        let mut owners = mappings.iter().map(|&Mapping { target, subject }| {
+            let is_instance = targets.all[target as usize].fleet.is_some();
+            Owner { target, host: if is_instance { host(subject, position) } else { 0 } }
+        });
+        if let Some(first) = owners.next() {
+            incident.target = first.target;
+            incident.host = first.host;
         }
         if incident.used_as == RowUse::Outage {
+            self.copies.extend(owners.map(|owner| PendingCopy { position, owner }));
             self.add_outage(&mut incident, times, row, at, rows);
         }
         if let Some(states) = &columns.states {
@@ -374,28 +397,23 @@ impl<'r> Reader<'r> {
         is_remark || words.chain([first_cell]).any(is_total)
     }
 
-    /// Returns the target of a row, and the subject that maps to it. Subjects are split at commas only if no whole
-    /// subject maps to a target.
-    fn target<'s>(
+    /// Returns the targets of a row, each with the subject that maps to it.
+    fn mappings<'s>(
         &self,
         subjects: &[&'s str],
         is_selected: bool,
         rows: &mut LogRows,
         targets: &mut Targets,
-    ) -> Option<Mapping<'s>> {
+    ) -> Mappings<'s> {
         if !rows.subjects.is_full() {
             for subject in subjects {
                 rows.subjects.add(subject);
             }
         }
         if let Some(entry) = self.entry {
-            return Some(Mapping { target: entry, subject: "" });
+            return Mappings::from_iter([Mapping { target: entry, subject: "" }]);
         }
-        targets.find(if subjects.is_empty() { &[""] } else { subjects }, is_selected).or_else(|| {
-            let parts: CellTexts =
-                subjects.iter().filter(|subject| may_be_list(subject)).flat_map(|subject| parts(subject)).collect();
-            targets.find(&parts, is_selected)
-        })
+        targets.find(if subjects.is_empty() { &[""] } else { subjects }, is_selected)
     }
 
     /// Returns the warnings about the file as a whole, once all its rows have been read.

@@ -3,9 +3,8 @@
 
 use super::files::Log;
 use super::reader::LogRows;
-use super::targets::Targets;
+use super::targets::{ExampleMap, Targets};
 use crate::fit::options::{FitError, FitOptions, FitRefusal, FitRemedy};
-use crate::fit::pattern::matching;
 use crate::fit::suggestion;
 use crate::tabular::File;
 use hadr_core::phrase::all;
@@ -63,8 +62,8 @@ fn completed(scenario: &Scenario, files: &[File], mut options: FitOptions) -> Fi
 fn nothing_mapped(rows: &LogRows, targets: &Targets) -> FitRefusal {
     let subjects: Vec<&str> =
         rows.unmapped.ranked().into_iter().filter(|subject| !subject.is_empty()).take(8).collect();
-    let pattern = subjects.first().map_or("*".into(), |first| matching(first));
-    let example = suggestion::map(&pattern, targets.example());
+    let ExampleMap { pattern, target } = targets.example(subjects.first().copied().unwrap_or_default());
+    let example = suggestion::map(&pattern, &target);
     let message = if subjects.is_empty() {
         format!("no row names a service: say which one was down, such as `{example}`")
     } else {
@@ -74,8 +73,5 @@ fn nothing_mapped(rows: &LogRows, targets: &Targets) -> FitRefusal {
             all(&subjects)
         )
     };
-    FitRefusal {
-        error: FitError::Options(message),
-        remedy: Some(FitRemedy::Map { pattern, target: targets.example().into() }),
-    }
+    FitRefusal { error: FitError::Options(message), remedy: Some(FitRemedy::Map { pattern, target }) }
 }

@@ -2,16 +2,18 @@
 //!
 //! A *subject* is the log's own name for what was down, such as `web-03.example.com`. A *target* is what the fit takes
 //! it for: a whole service, or any one of its instances. `--map PATTERN=TARGET` links the two. A subject that is the
-//! name of a service needs no map.
+//! name of a service, or of an instance such as `web/1`, needs no map.
 
 use crate::fit::options::{FitError, FitOptions};
-use crate::fit::pattern::matches;
+use crate::fit::pattern::{matches, matching};
 use crate::fit::suggestion;
+use crate::tabular::{may_be_list, parts};
 use hadr_core::phrase::{composed, correction_help, quote};
 use hadr_core::spelling::same_name;
 use hadr_scenario::model::{Service, ServiceName};
 use hadr_scenario::query::find::{host_pools, matching_services};
 use hadr_scenario::{Scenario, without_place};
+use smallvec::SmallVec;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What was down, according to a row.
@@ -26,12 +28,14 @@ pub(in crate::fit) struct Target {
 /// An index into [`Targets::all`].
 pub(in crate::fit) type TargetId = u32;
 
-/// The target of a row, and the subject that maps to it.
+/// A target of a row, and the subject that maps to it.
 #[derive(Clone, Copy)]
 pub(in crate::fit) struct Mapping<'t> {
     pub target: TargetId,
     pub subject: &'t str,
 }
+
+pub(in crate::fit) type Mappings<'t> = SmallVec<Mapping<'t>, 2>;
 
 /// A pattern that matches this many subjects probably matches single hosts.
 const MANY_SUBJECTS: usize = 5;
@@ -48,11 +52,41 @@ struct SubjectMap<'s> {
     subjects: Option<BTreeSet<String>>,
 }
 
+/// The two sides of a `--map` that a message suggests.
+pub(super) struct ExampleMap {
+    pub pattern: String,
+    pub target: String,
+}
+
+/// A service that has instances, and how many of them the log covers.
+#[derive(Clone, Copy)]
+struct Pool<'s> {
+    name: &'s str,
+    fleet: u32,
+}
+
+impl<'s> Pool<'s> {
+    /// Returns `None` if the service has no instances.
+    fn of(name: &'s str, scenario: &Scenario, options: &FitOptions) -> Option<Self> {
+        let services = places(scenario, name);
+        if services.iter().any(|service| service.sla.is_some() || !service.members.is_empty()) {
+            return None;
+        }
+        let stated = options.fleets.iter().rfind(|(service, _)| same_name(service, name)).map(|(_, fleet)| *fleet);
+        let instance_count = || services.iter().map(|service| service.count(scenario) as u32).sum();
+        Some(Self { name, fleet: stated.unwrap_or_else(instance_count).max(1) })
+    }
+}
+
 pub(in crate::fit) struct Targets<'s> {
     pub all: Vec<Target>,
     maps: Vec<SubjectMap<'s>>,
     /// The services that a subject can name, by their names in lower case.
     services: BTreeMap<String, &'s str>,
+    /// The services that have instances, by their names in lower case.
+    pools: BTreeMap<String, Pool<'s>>,
+    /// The values of `--fleet`.
+    fleets: &'s [(String, u32)],
     /// The service that all users enter.
     entry: Option<&'s str>,
 }
@@ -77,63 +111,85 @@ impl<'s> Targets<'s> {
             all: Vec::new(),
             maps: Vec::new(),
             services: names.difference(&hosts).map(|name| (lookup_key(name), *name)).collect(),
+            pools: names
+                .iter()
+                .filter_map(|name| Some((lookup_key(name), Pool::of(name, scenario, options)?)))
+                .collect(),
+            fleets: &options.fleets,
             entry: if entries.len() == 1 { entries.first().copied() } else { None },
         };
         for (pattern, target) in &options.maps {
             let is_instance = target.ends_with("/*");
             let refuse = |reason: String| FitError::Options(format!("cannot map to {}: {reason}", quote(target)));
             let name = find_service(target.trim_suffix("/*"), &names).map_err(refuse)?;
-            let services = places(scenario, name);
-            let has_instances = services.iter().all(|service| service.sla.is_none() && service.members.is_empty());
-            if is_instance && !has_instances {
+            let pool = Pool::of(name, scenario, options);
+            if is_instance && pool.is_none() {
                 return Err(refuse(format!("it has no instances: write {}", quote(name))));
             }
             if !is_instance && hosts.contains(name) {
                 return Err(refuse(format!("hosts serve no requests: write {}", quote(&format!("{name}/*")))));
             }
-            let stated_fleet =
-                options.fleets.iter().rfind(|(service, _)| same_name(service, name)).map(|(_, fleet)| *fleet);
-            let instance_count = || services.iter().map(|service| service.count(scenario) as u32).sum();
-            let fleet = if is_instance { Some(stated_fleet.unwrap_or_else(instance_count).max(1)) } else { None };
-            let id = targets.intern(name, fleet);
-            let subjects = (has_instances && !is_instance && pattern.contains('*')).then(BTreeSet::new);
+            let id = targets.intern(name, pool.filter(|_| is_instance).map(|pool| pool.fleet));
+            let subjects = (pool.is_some() && !is_instance && pattern.contains('*')).then(BTreeSet::new);
             targets.maps.push(SubjectMap { pattern, target: id, has_matched: false, subjects });
         }
-        let has_fleet =
-            |name: &str| targets.all.iter().any(|target| same_name(&target.service, name) && target.fleet.is_some());
-        match options.fleets.iter().find(|(name, _)| !has_fleet(name)) {
-            Some((name, _)) => {
-                let map = suggestion::map("PATTERN", &format!("{name}/*"));
-                Err(FitError::Options(format!("`--fleet` has no effect without rows of instances: add `{map}`")))
+        Ok(targets)
+    }
+
+    /// Returns the targets of a row: each whole service once, and a service's instances once for each subject. For a
+    /// row without a subject, pass one empty subject.
+    ///
+    /// A row that the filters do not select gets no target, but still marks the maps that it matches as used.
+    pub fn find<'t>(&mut self, subjects: &[&'t str], is_selected: bool) -> Mappings<'t> {
+        let mut found = Mappings::new();
+        for &subject in subjects {
+            let mut names = SmallVec::<&str, 4>::from_iter([subject]);
+            if self.is_list(subject) {
+                names = parts(subject).collect();
             }
-            None => Ok(targets),
+            for subject in names {
+                let Some(target) = self.find_one(subject, is_selected) else { continue };
+                let is_instance = self.all[target as usize].fleet.is_some();
+                if is_instance || found.iter().all(|earlier| earlier.target != target) {
+                    found.push(Mapping { target, subject });
+                }
+            }
+        }
+        found
+    }
+
+    /// Whether a subject such as `web, mail` is a list. It is a single name if it is that of a service, or if a pattern
+    /// matches it as a whole, but matches none of its parts.
+    fn is_list(&self, subject: &str) -> bool {
+        if !may_be_list(subject) || parts(subject).next().is_none() {
+            return false;
+        }
+        match self.maps.iter().find(|map| matches(map.pattern, subject)) {
+            Some(map) => parts(subject).any(|part| matches(map.pattern, part)),
+            None => !self.services.contains_key(&lookup_key(subject)),
         }
     }
 
-    /// Returns the target of the first map that matches one of a row's subjects, or else of the first subject that
-    /// names a service. For a row without a subject, pass one empty subject.
-    ///
-    /// A row that the filters do not select gets no target, but still marks the maps that it matches as used.
-    pub fn find<'t>(&mut self, subjects: &[&'t str], is_selected: bool) -> Option<Mapping<'t>> {
+    /// Returns the target of the first map that matches a subject, or else the service or the instances that it names.
+    fn find_one(&mut self, subject: &str, is_selected: bool) -> Option<TargetId> {
         let mut found = None;
-        for map in &mut self.maps {
-            let Some(&subject) = subjects.iter().find(|subject| matches(map.pattern, subject)) else { continue };
+        for map in self.maps.iter_mut().filter(|map| matches(map.pattern, subject)) {
             map.has_matched = true;
             if is_selected && found.is_none() {
                 map.count_subject(subject);
-                found = Some(Mapping { target: map.target, subject });
+                found = Some(map.target);
             }
         }
         // A row that is filtered out must not add its service to the targets.
         if found.is_some() || !is_selected {
             return found;
         }
-        for &subject in subjects {
-            if let Some(&name) = self.services.get(&lookup_key(subject)) {
-                return Some(Mapping { target: self.intern(name, None), subject });
-            }
+        if let Some(&name) = self.services.get(&lookup_key(subject)) {
+            return Some(self.intern(name, None));
         }
-        None
+        let (service, _) = subject.rsplit_once('/').filter(|(_, number)| number.parse::<u32>().is_ok())?;
+        let pool = *self.pools.get(&lookup_key(without_place(service)))?;
+        Some(self.intern(pool.name, Some(pool.fleet)))
     }
 
     /// Returns the target of a log that has no subjects: the service that all users enter, unless there is a `--map`.
@@ -147,6 +203,15 @@ impl<'s> Targets<'s> {
     /// Returns a pattern that has matched no row, and is probably mistyped.
     pub fn unused_pattern(&self) -> Option<&'s str> {
         self.maps.iter().find(|map| !map.has_matched).map(|map| map.pattern)
+    }
+
+    /// Returns an error if `--fleet` names a service whose instances are no target.
+    pub fn check_fleets(&self) -> Result<(), FitError> {
+        let has_fleet =
+            |name: &str| self.all.iter().any(|target| same_name(&target.service, name) && target.fleet.is_some());
+        let Some((name, _)) = self.fleets.iter().find(|(name, _)| !has_fleet(name)) else { return Ok(()) };
+        let map = suggestion::map("PATTERN", &format!("{name}/*"));
+        Err(FitError::Options(format!("`--fleet` has no effect without rows of instances: add `{map}`")))
     }
 
     /// Returns a warning for each map that seems to take failures of hosts for outages of a whole service.
@@ -166,9 +231,15 @@ impl<'s> Targets<'s> {
         })
     }
 
-    /// Returns a service for an example in a message.
-    pub fn example(&self) -> &str {
-        self.entry.or(self.services.values().next().copied()).unwrap_or("SERVICE")
+    /// Returns a map to suggest for a subject. One such as `web-03` is probably an instance of `web`.
+    pub(super) fn example(&self, subject: &str) -> ExampleMap {
+        if let Some((stem, _)) = subject.split_once(|letter: char| letter.is_ascii_digit())
+            && let Some(pool) = self.pools.get(&lookup_key(stem.trim_end_matches(['-', '_', '.', ' '])))
+        {
+            return ExampleMap { pattern: matching(stem) + "*", target: format!("{}/*", pool.name) };
+        }
+        let service = self.entry.or(self.services.values().next().copied()).unwrap_or("SERVICE");
+        ExampleMap { pattern: if subject.is_empty() { "*".into() } else { matching(subject) }, target: service.into() }
     }
 
     /// Returns the id of a target, and adds the target if it is new.
