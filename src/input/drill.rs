@@ -2,7 +2,8 @@
 //!
 //! A *drill sheet* is a table with a row for each step of a recovery plan. Its column `what` names the step, `expected`
 //! has the simulated time, and `measured` is filled in by the people who run the drill. Times count from the failure.
-//! The sheet can be a CSV file, a workbook or a Markdown page.
+//! The column `failure` says which failure that is, except in the sheets of releases before 0.13. The sheet can be a
+//! CSV file, a workbook or a Markdown page.
 
 use crate::cells::durations::DurationFormat;
 use crate::cells::headings::{named, position};
@@ -15,6 +16,7 @@ use hadr_core::phrase::{either, quote, some_of};
 use hadr_core::seconds::HOUR;
 use hadr_core::text::is_binary_document;
 use hadr_core::value::Span;
+use hadr_results::drill::{FAILURE_COLUMN, PLAN_TITLE};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The roles of columns. Each is also the usual name of its column.
@@ -45,6 +47,9 @@ pub struct DrillSheet {
     pub steps: Vec<(String, Option<f64>)>,
     /// The expected time of each step, or `None` if it is missing or unreadable. It is only a hint.
     pub expected: Vec<Option<f64>>,
+    /// The failures that the sheet says it was written for. There are several only if sheets were joined.
+    pub failures: BTreeSet<String>,
+    encoding_warning: Option<String>,
     /// Each warning, with the locations of the cells that it concerns.
     doubts: BTreeMap<&'static str, BTreeSet<String>>,
 }
@@ -55,6 +60,7 @@ struct DrillColumns {
     what: usize,
     expected: Option<usize>,
     measured: usize,
+    failure: Option<usize>,
     checksum: Option<usize>,
 }
 
@@ -69,7 +75,7 @@ impl DrillSheet {
         if document.is_binary {
             return Err(format!("`{name}` {BINARY}"));
         }
-        let mut sheet = Self::default();
+        let mut sheet = Self { encoding_warning: document.encoding_warning.clone(), ..Self::default() };
         // A recovery plan in Markdown can be filled in too. Its table has the column `step` in place of `what`, with
         // numbered steps.
         let mut plan_columns = vec![(String::from("what"), String::from("step"))];
@@ -82,6 +88,8 @@ impl DrillSheet {
             sheet.add(file, columns).map_err(|problem| format!("`{name}`, {problem}"))?;
         }
         if is_plan {
+            let heading = document.heading().unwrap_or_default();
+            sheet.failures.extend(heading.strip_prefix(PLAN_TITLE).map(String::from));
             for (step, _) in &mut sheet.steps {
                 *step = without_number(step).to_owned();
             }
@@ -102,9 +110,10 @@ impl DrillSheet {
         })
     }
 
-    /// Returns the warnings about cells that may be misread.
+    /// Returns the warnings about what may be misread.
     pub fn warnings(&self) -> Vec<String> {
-        self.doubts.iter().map(|(warning, places)| format!("{warning}: {}", some_of(places, NAMED))).collect()
+        let of_cells = self.doubts.iter().map(|(warning, places)| format!("{warning}: {}", some_of(places, NAMED)));
+        self.encoding_warning.iter().cloned().chain(of_cells).collect()
     }
 
     /// Adds the rows of one table. `choices` are the values of `--column`.
@@ -128,6 +137,8 @@ impl DrillSheet {
             if let Some(DrillRow { what, seconds: measured }) = columns.step(row, time).map_err(locate)? {
                 self.steps.push((what, measured));
                 self.expected.push(columns.expected.and_then(|column| seconds(cell(row, column))));
+                let failure = columns.failure.map(|column| text_of(row, column));
+                self.failures.extend(failure.filter(|name| !name.is_empty()).map(String::from));
             }
             if since_midnight(time).is_some() {
                 self.warn("times with AM or PM are read as the time since a failure at midnight", quote(file.name));
@@ -229,6 +240,7 @@ impl DrillColumns {
             what: column(&header.names, what).ok_or_else(|| missing(what))?,
             expected: column(&header.names, expected),
             measured: column(&header.names, measured).ok_or_else(|| missing(measured))?,
+            failure: column(&header.names, FAILURE_COLUMN),
             checksum: column(&header.names, CHECKSUM_COLUMN),
             header,
         })
@@ -236,15 +248,15 @@ impl DrillColumns {
 
     /// Reads the step of a row whose measured time is `time`. Returns `None` for an empty row.
     fn step(&self, row: &StringRecord, time: &str) -> Result<Option<DrillRow>, String> {
-        let what = cell(row, self.what);
-        // Text that a spreadsheet would run as a formula is written with a leading apostrophe.
-        let what = what.strip_prefix('\'').filter(|rest| rest.starts_with(['=', '+', '-', '@'])).unwrap_or(what);
+        let what = text_of(row, self.what);
         if ["", "-", "–", "n/a"].iter().any(|blank| time.eq_ignore_ascii_case(blank)) {
-            // In a text editor, people may type the time at the end of the line, which is the column of the checksum.
-            let misplaced = self.checksum.map_or("", |column| cell(row, column));
-            if seconds(misplaced).is_some() {
-                let help = "move it to the column `measured`";
-                return Err(format!("the time {} is in the column `{CHECKSUM_COLUMN}`: {help}", quote(misplaced)));
+            // In a text editor, people may type the time into one of the last columns.
+            for (column, name) in [(self.failure, FAILURE_COLUMN), (self.checksum, CHECKSUM_COLUMN)] {
+                let misplaced = column.map_or("", |column| cell(row, column));
+                if seconds(misplaced).is_some() {
+                    let help = "move it to the column `measured`";
+                    return Err(format!("the time {} is in the column `{name}`: {help}", quote(misplaced)));
+                }
             }
             return Ok((!what.is_empty()).then(|| DrillRow { what: what.to_owned(), seconds: None }));
         }
@@ -257,6 +269,12 @@ impl DrillColumns {
         let seconds = seconds(time).ok_or_else(invalid)?;
         Ok(Some(DrillRow { what: what.to_owned(), seconds: Some(seconds) }))
     }
+}
+
+/// Returns the text of a cell. Text that a spreadsheet would run as a formula is written with a leading apostrophe.
+fn text_of(row: &StringRecord, column: usize) -> &str {
+    let text = cell(row, column);
+    text.strip_prefix('\'').filter(|rest| rest.starts_with(['=', '+', '-', '@'])).unwrap_or(text)
 }
 
 /// Reads `0:14:30`, or a duration as in a scenario or a list. `14:30` is refused: it may be hours or minutes.

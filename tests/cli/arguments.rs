@@ -48,7 +48,7 @@ fn an_unsupported_output_suffix_is_rejected_before_the_input_is_read() {
     hadr("chart no-such-file.json timeline -o x.pdf").exits(2);
 }
 
-/// The fire begins off duty and has the most downtime, so 0.6 wrote its sheet. The objective covers only working hours.
+/// The fire begins off duty, so its decision comes an hour later than that of a failure in working hours.
 #[test]
 fn a_drill_sheet_is_compared_with_the_failure_that_it_was_written_for() {
     let scenario = "hadr: 1
@@ -64,7 +64,11 @@ objectives: {quick: {rto: 10 min, after: instance, hours: Mon-Fri 09:00-12:00}}
     for (hour, failure) in [(1, "fire"), (0, "primary db/1")] {
         let sheet = format!("what,expected,measured\ndba decides,{hour}:15:00,{hour}:15:00\n");
         fs::write(directory.path().join("drill.csv"), sheet).unwrap();
-        let plan = hadr_in(directory.path(), "plan db.yaml --trials 2 --measured drill.csv").exits(0).stdout;
+        let command = "plan db.yaml --trials 2 --measured drill.csv";
+        let choices = hadr_in(directory.path(), command).exits(2).stderr;
+        assert_says(&choices, &["fits several", &format!("`{failure}`")]);
+        assert_eq!(choices.contains("`fire`"), failure == "fire", "{choices}");
+        let plan = hadr_in(directory.path(), &format!("{command} --when '{failure}'")).exits(0).stdout;
         assert!(plan.starts_with(&format!("# Recovery plan: {failure}")), "{plan}");
         assert_says(&plan, &["as expected"]);
     }
@@ -221,7 +225,7 @@ fn a_plan_is_written_as_markdown_or_as_a_drill_sheet() {
     }
     let [text, sheet] = ["plan.md", "drill.csv"].map(|name| read_text(directory.path().join(name)));
     assert!(text.starts_with("# Recovery plan: primary database/1\n"), "{text}");
-    assert!(sheet.starts_with("what,expected,measured,checksum\ndba notices"), "{sheet}");
+    assert!(sheet.starts_with("what,expected,measured,failure,checksum\ndba notices"), "{sheet}");
 }
 
 #[test]

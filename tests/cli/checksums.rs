@@ -280,14 +280,15 @@ fn not_even_force_replaces_an_input() {
 fn not_even_force_replaces_a_filled_in_sheet() {
     let folder = Folder::new();
     folder.hadr("plan shop.yaml -o a.csv -o a.md").exits(0);
-    let sheet = folder.text("a.csv").replacen(",,\n", ",21 min,\n", 1);
+    let sheet = folder.text("a.csv").replacen(",,", ",21 min,", 1);
     let plan = folder.text("a.md");
     let step = plan.lines().find(|line| line.starts_with("| 1. ")).expect("a step");
     for (name, content) in [
         ("a.csv", sheet.clone().into_bytes()),
         ("a.csv", without_last_column(&sheet).into()),
         ("a.csv", sheet.encode_utf16().flat_map(u16::to_le_bytes).collect()),
-        ("a.csv", sheet.must_replace(",21 min,", ",,21 min").into()),
+        ("a.csv", folder.text("a.csv").replacen(",\n", ",21 min\n", 1).into()),
+        ("a.csv", "what,expected,measured,failure\ndba decides,0:15:00,,21 min\n".into()),
         ("a.md", plan.must_replace(step, &format!("{} 21 min |", step.trim_end_matches('|'))).into()),
         ("a.xlsx", fs::read("tests/fixtures/import/workbooks/formatted.xlsx").expect("readable")),
     ] {

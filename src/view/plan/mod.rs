@@ -28,11 +28,11 @@ use crate::objective::selection::RemarkSelection;
 use crate::objective::summary::Headline;
 use crate::objective::{applications, objectives, questions};
 use crate::summary::title::reliability_warnings;
-use drilled::{Choice, choose};
+use drilled::drilled_failure;
 use hadr_core::phrase::{correction_help, one_line};
-use hadr_results::drill::judgment;
 use hadr_results::drill::matching::{Matching, MeasuredStep, Sheet};
 use hadr_results::drill::steps::{steps, takes_no_time, time_origin};
+use hadr_results::drill::{FAILURE_COLUMN, PLAN_TITLE, judgment};
 use hadr_results::effect::{FailureSummary, summarize_failures};
 use hadr_results::estate::{applications_of, is_estate, named_services};
 use hadr_results::failure::overload::OVERLOAD_THRESHOLD;
@@ -53,8 +53,8 @@ pub(crate) const NO_FAILURES: &str = "this run simulated no failures";
 /// `drill` with the expected ones, or leaves blanks for them if `drill` is empty. A drill is first judged by the RTOs
 /// that cover the failure.
 ///
-/// With a `drill` and no `when`, the failure is the one whose steps fit it best. Rows that match no step are listed,
-/// and a drill that shares no step with the plan is an error.
+/// With a `drill` and no `when`, the failure is the one whose steps fit it, and it is an error if several do. Rows that
+/// match no step are listed, and a drill that shares no step with the plan is an error.
 pub fn plan(report: &Report, when: Option<&str>, drill: &[MeasuredStep]) -> Result<String, String> {
     write(report, when, drill, PlanWriter::Markdown(Backticks::of(report)))
 }
@@ -113,13 +113,13 @@ impl PlanWriter {
 
 /// Writes the whole plan: the title, any verdict on a drill, the preface, and then the sections.
 fn write(report: &Report, when: Option<&str>, drill: &[MeasuredStep], writer: PlanWriter) -> Result<String, String> {
-    let Choice { when: name, warning } = planned_failure(report, when, drill)?;
+    let name = planned_failure(report, when, drill)?;
     let summary =
         summarize_failures(report).into_iter().find(|summary| summary.failure.name == name).ok_or(NO_FAILURES)?;
     let title = if report.title.is_empty() { String::new() } else { format!("{}. ", report.title) };
     let sheet = Sheet::new(drill);
     let matching = (!drill.is_empty()).then(|| Matching::new(report, name, &sheet));
-    let mut parts = vec![writer.marked(&format!("Recovery plan: {}", summary.label), TITLE)];
+    let mut parts = vec![writer.marked(&format!("{PLAN_TITLE}{}", summary.label), TITLE)];
     if let Some(matching) = &matching {
         let judgment = judgment::judge(report, name, matching);
         parts.push(writer.marked(&drill_verdict::headline(&judgment), BOLD));
@@ -138,7 +138,6 @@ fn write(report: &Report, when: Option<&str>, drill: &[MeasuredStep], writer: Pl
     parts.push(writer.paragraph(&preface));
     parts.extend(terms::overrides(report).map(|text| writer.paragraph(&text)));
     parts.extend(reliability_warnings(report).map(|(_, text)| writer.paragraph(&text)));
-    parts.extend(warning.map(|text| writer.paragraph(&format!("Warning: {text}."))));
     let impact = impact_sentence(report, &summary);
     parts.push(if drill.is_empty() {
         writer.marked(&impact, BOLD)
@@ -228,16 +227,13 @@ pub(crate) fn estate_notes(report: &Report, objectives: &[&Verdict], estate: &Es
     [Conditions::of(report, objectives).shared(), estate.notes(report)].concat()
 }
 
-/// Returns the failure `when`, or else the failure that fits the drill best or decides the verdict.
+/// Returns the failure `when`, or else the failure that fits the drill or decides the verdict.
 pub(crate) fn planned_failure<'a>(
     report: &'a Report,
     when: Option<&str>,
     drill: &[MeasuredStep],
-) -> Result<Choice<'a>, String> {
-    match when {
-        Some(_) => Ok(Choice { when: which(report, when)?, warning: None }),
-        None => choose(report, drill, &[]),
-    }
+) -> Result<&'a str, String> {
+    if when.is_some() { which(report, when) } else { drilled_failure(report, drill, &[]) }
 }
 
 /// Returns what a plan says instead of listing steps.
@@ -328,11 +324,13 @@ fn target_line(report: &Report, label: &str, objective: &Verdict, failure: &Loss
     format!("{label} “{}”: {word}, {}", report.titled(&objective.name), facts.join("; "))
 }
 
-/// Renders the steps as CSV, with a blank column for the times of the next drill.
+/// Renders the steps as CSV, with a blank column for the times of the next drill, and a last one with the failure.
 pub fn drill(report: &Report, when: Option<&str>) -> Result<String, String> {
-    let steps = steps(report, which(report, when)?);
-    let records = steps.iter().map(|step| vec![step.of.clone(), clock(step.value), String::new()]);
-    Ok(csv::write("what,expected,measured", records))
+    let name = which(report, when)?;
+    let failure = terms::failure(report, name);
+    let steps = steps(report, name);
+    let records = steps.iter().map(|step| vec![step.of.clone(), clock(step.value), String::new(), failure.clone()]);
+    Ok(csv::write(&format!("what,expected,measured,{FAILURE_COLUMN}"), records))
 }
 
 /// Returns the table of steps with a blank column for the measured times.

@@ -5,24 +5,24 @@ use super::summary::{self, SummaryLines};
 use super::{applications, assumptions, failures, load, verdicts, xlsx};
 use crate::failure::timeline::impact_sentence;
 use crate::format::table::Ink;
+use crate::format::terms;
 use crate::objective::estate::Estate;
 use crate::objective::selection::RemarkSelection;
 use crate::objective::summary::{Headline, Summary};
-use crate::plan::drilled::Choice;
 use crate::plan::schedule::planned;
 use crate::plan::{
     DrilledStep, NO_FAILURES, covers, drill_verdict, estate_notes, planned_failure, range, target_lines, without_steps,
 };
 use crate::summary::title::reliability_warnings;
-use hadr_results::drill::judgment;
 use hadr_results::drill::matching::{self, Matching, MeasuredStep};
 use hadr_results::drill::steps::{steps, time_origin};
+use hadr_results::drill::{FAILURE_COLUMN, judgment};
 use hadr_results::estate::is_estate;
 use hadr_results::{Report, Row};
 
 /// Renders the [`plan`](crate::plan()) as an `.xlsx` file. Without a `drill`, it has a drill sheet to fill in.
 pub fn plan_workbook(report: &Report, when: Option<&str>, drill: &[MeasuredStep]) -> Result<Vec<u8>, String> {
-    let Choice { when: name, warning } = planned_failure(report, when, drill)?;
+    let name = planned_failure(report, when, drill)?;
     let Summary { mut objectives, mut failures, .. } = Summary::of(report);
     failures.retain(|summary| summary.failure.name == name);
     let failure = failures.first().ok_or(NO_FAILURES)?;
@@ -57,7 +57,6 @@ pub fn plan_workbook(report: &Report, when: Option<&str>, drill: &[MeasuredStep]
     for (ink, text) in reliability_warnings(report) {
         lines.add("warning", text, ink);
     }
-    lines.add_all("warning", warning, Ink::Doubtful);
     lines.add("simulated", impact_sentence(report, failure), Ink::Plain);
     lines.add_all("simulated", target_lines(report, failure), Ink::Plain);
     if steps.records.is_empty() {
@@ -84,11 +83,13 @@ fn blank_drill(report: &Report, when: &str) -> Sheet {
          pass this file to `hadr plan --measured`. A spreadsheet takes 14:30 for hours and minutes, and 14 for days."
     );
     let mut sheet = Sheet::new("Drill", &note);
+    let failure = terms::failure(report, when);
     for step in &steps(report, when) {
         let row = sheet.row();
         row.text("what", &report.titled(&step.of));
         row.clock("expected", Some(step.value));
         row.clock("measured", None);
+        row.text(FAILURE_COLUMN, &failure);
         add_range(row, step);
     }
     sheet

@@ -17,8 +17,11 @@ fn plan(scenario: &str, times: &[&str]) -> String {
     let report = Study::new(&model(scenario)).threads(1).without_annual_estimate().only(when).run().unwrap();
     let blank = view::drill(&report, Some(when)).unwrap();
     assert_eq!(blank.lines().count(), 1 + times.len(), "{blank}");
-    let rows: Vec<String> =
-        blank.lines().zip([""].iter().chain(times)).map(|(row, time)| format!("{row}{time}")).collect();
+    let rows: Vec<String> = blank
+        .lines()
+        .zip([""].iter().chain(times))
+        .map(|(row, time)| row.replacen(",,", &format!(",{time},"), 1))
+        .collect();
     view::plan(&report, Some(when), &view::measured(&rows.join("\n")).unwrap()).unwrap()
 }
 

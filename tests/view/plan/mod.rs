@@ -2,6 +2,7 @@
 
 mod findings;
 mod judgment;
+mod named_failure;
 mod old_sheets;
 
 use crate::support::{MustReplace, RunOptions, baseline, max_standard_errors, read, read_text, run, run_mean_times};
@@ -130,7 +131,7 @@ people: [Zo\u{eb}]\nusers: {{staff: {{count: 1, enter: db}}}}"
 #[test]
 fn a_drill_may_encode_accents_differently() {
     let report = manual_failover("Move");
-    let sheet = view::drill(&report, None).unwrap().must_replace(",\n", ",0:06:30\n");
+    let sheet = view::drill(&report, None).unwrap().must_replace(",,", ",0:06:30,");
     let plan = |sheet: &str| view::plan(&report, None, &view::measured(sheet).unwrap()).unwrap();
     assert!(sheet.contains('\u{eb}') && plan(&sheet).contains("0:06:30"), "{sheet}");
     assert_eq!(plan(&sheet.must_replace("\u{eb}", "e\u{308}")), plan(&sheet));

@@ -68,28 +68,30 @@ fn compare_times(drill: &[(String, Option<f64>)], steps: &[&str]) -> Result<Stri
 }
 
 #[test]
-#[ignore = "slow: run with --include-ignored"]
-fn a_sheet_finds_its_failure_whichever_decides() {
-    for deciding in ["fire", "bug"] {
-        let scenario = office().must_replace("after: incident", &format!("after: incident {deciding}"));
-        for (name, rows) in [("fire", 3), ("bug", 3), ("both", 6)] {
-            let sheet = filled(name);
-            for plan in [command(&scenario, &sheet, "", 0).0, library(&scenario, &sheet).unwrap()] {
-                assert_steps(&plan, &(1..=rows).map(Some).collect::<Vec<_>>());
-                assert!(!plan.contains("not measured"), "{plan}");
-                // Other failures have the same steps as `fire` and `bug`.
-                if name == deciding || name == "both" {
-                    assert_says(&plan, &[&format!("The plan for “{name}” matches {rows} of {rows} rows")]);
-                }
-            }
+fn a_sheet_finds_the_only_failure_that_has_all_its_steps() {
+    let sheet = filled("both");
+    for plan in [command(&office(), &sheet, "", 0).0, library(&office(), &sheet).unwrap()] {
+        assert_steps(&plan, &[1, 2, 3, 4, 5, 6].map(Some));
+        assert_says(&plan, &["The plan for “both” matches 6 of 6 rows"]);
+    }
+}
+
+#[test]
+fn a_sheet_that_fits_several_failures_needs_one_to_be_chosen() {
+    for name in ["fire", "bug"] {
+        let sheet = filled(name);
+        for error in [command(&office(), &sheet, "", 2).1, library(&office(), &sheet).unwrap_err()] {
+            assert_says(&error, &["fits several", &format!("`{name}`"), "`both`", "`--when`"]);
         }
+        assert_steps(&command(&office(), &sheet, &format!("--when {name}"), 0).0, &[1, 2, 3].map(Some));
     }
 }
 
 #[test]
 fn a_decision_follows_its_job_to_another_person() {
     let scenario = office_with_dba();
-    for plan in [command(&scenario, &filled("both"), "", 0).0, library(&scenario, &filled("both")).unwrap()] {
+    for plan in [command(&scenario, &filled("both"), "--when both", 0).0, library(&scenario, &filled("both")).unwrap()]
+    {
         assert_steps(&plan, &[3, 4, 5, 1, 2, 6].map(Some));
         assert_says(&plan, &["night dba fails over db (in the sheet: ops fails over db)"]);
     }
@@ -101,14 +103,15 @@ fn a_runbook_takes_over_the_steps_of_a_person() {
         "in: prod, copies: {dr: {promoted_by: night dba}}, failover: {promotion: 5 s}",
         "in: [prod, dr], failover: {decided_by: move}",
     ) + "runbooks: {move: {when: {lost: db}, by: night dba, steps: [{fail_over: db}]}}";
-    let (plan, _) = command(&scenario, &filled("both"), "", 0);
+    let (plan, _) = command(&scenario, &filled("both"), "--when both", 0);
     assert_steps(&plan, &[3, 4, 5, 1, 2, 6].map(Some));
     assert_says(&plan, &["night dba begins `move` (in the sheet: ops decides)"]);
 }
 
 #[test]
 fn steps_may_vanish_or_appear() {
-    let (plan, _) = command(&office().must_replace("promoted_by: ops", "promoted_by: nobody"), &filled("both"), "", 0);
+    let unattended = office().must_replace("promoted_by: ops", "promoted_by: nobody");
+    let (plan, _) = command(&unattended, &filled("both"), "--when both", 0);
     assert_steps(&plan, &[None, None, None, Some(1), Some(2), Some(3)]);
     assert_says(&plan, &["matches 3 of 6 rows", "| ops fails over db | 77:00:02 |"]);
 
@@ -137,17 +140,13 @@ fn a_sheet_of_another_scenario_is_refused() {
 }
 
 #[test]
-fn a_sheet_that_fits_several_plans_gets_a_warning() {
-    let scenario = office().must_replace(
-        "incidents:",
-        "incidents:\n  late: [{at: 1 h, crash: files}, {at: 2 h, outage: prod, for: 20 h}]",
-    );
+fn a_failure_with_other_expected_times_does_not_fit() {
+    let late = "incidents:\n  late: [{at: 1 h, corrupt: files}, {at: 9 h, outage: prod, for: 20 h}]";
+    let scenario = office().must_replace("incidents:", late);
     // An expected time that is none does not hide the others.
-    let sheet = filled("fire").must_replace("0:05:00", "never");
-    assert!(!command(&scenario, &sheet, "", 0).1.contains("also fits"));
-    let untimed = sheet.must_replace("expected", "notes");
-    assert_says(&command(&scenario, &untimed, "", 0).1, &["also fits", "“late”", "`--when`"]);
-    assert_says(&library(&scenario, &untimed).unwrap(), &["also fits", "“late”"]);
+    let sheet = filled("both").must_replace("0:05:00", "never");
+    assert_says(&command(&scenario, &sheet, "", 0).0, &["The plan for “both”"]);
+    assert_says(&command(&scenario, &sheet.must_replace("expected", "notes"), "", 2).1, &["`late`", "`both`"]);
 }
 
 #[test]
@@ -194,33 +193,5 @@ fn a_shared_decision_may_have_a_row_for_each_runbook() {
         let rows = [(0, None), (1, first), (1, second), (2, None), (3, Some(250.0))];
         let plan = compare_times(&rows.map(|(step, time)| (steps[step].to_owned(), time)), &steps).unwrap();
         assert_says(&plan, &["matches 5 of 5 rows", "| 0:02:10 | as expected |", "| 0:04:10 | as expected |"]);
-    }
-}
-
-/// The site and the server have the same steps. The missed availability makes the one with more downtime decide.
-#[test]
-#[ignore = "slow: run with --include-ignored"]
-fn a_drill_is_compared_with_the_plan_that_wrote_its_sheet() {
-    for (server_mtbf, site_mtbf, deciding) in [("1 month", "100 years", "db/1"), ("100 years", "1 month", "site east")]
-    {
-        let scenario = format!(
-            "
-hadr: 1
-places: {{east: {{mtbf: {site_mtbf}}}, west: {{mtbf: 100 years}}}}
-services: {{db: {{in: [east, west], mtbf: {server_mtbf}, failover: {{decided_by: dba, failback: immediate}}}}}}
-people: {{dba: {{notice: 2 min, decide: 3 min}}}}
-users: {{staff: {{count: 10, enter: db}}}}
-objectives:
-  site: {{rto: {{at_most: 1 h, after: site}}}}
-  server: {{rto: {{at_most: 2 h, after: primary}}}}
-  sla: {{availability: 99.9999%}}
-"
-        );
-        let directory = temp_dir();
-        fs::write(directory.path().join("office.yaml"), &scenario).unwrap();
-        let plan = hadr_in(directory.path(), "plan office.yaml --trials 1").exits(0).stdout;
-        let (drilled, warnings) = command(&scenario, "what,measured\ndba decides,0:06:00", "", 0);
-        assert!(plan.lines().next().unwrap().contains(deciding), "{plan}");
-        assert_eq!((drilled.lines().next(), &*warnings), (plan.lines().next(), ""));
     }
 }
