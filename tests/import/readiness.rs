@@ -12,8 +12,8 @@ use serde_json::{Value, json};
 /// The time in which Kubernetes notices a failed node.
 const NOTICED: f64 = 50.0;
 
-/// The status of a pod. `r` runs, `i` waits for its image, `p` has no node, `c` crashes again and again, `u` is on a lost
-/// node, and `t` crashes in a dump without conditions.
+/// The status of a pod. `r` runs, `i` waits for its image, `p` has no node, `c` crashes again and again, `u` is on a
+/// lost node, and `t` crashes in a dump without conditions.
 fn status(state: char) -> Value {
     let running = |condition: &str, is_ready: bool| {
         json!({
@@ -187,4 +187,33 @@ fn a_node_that_is_not_ready_takes_no_evicted_pod() {
         let (verdict, seconds) = back_within("10 min", &second_is(ready));
         assert!(verdict == Held::Missed && seconds >= NODE_REPAIR, "{ready}: {seconds}");
     }
+}
+
+/// Two of three members run, so the next failure leaves one, and the quorum is two.
+#[test]
+fn a_pod_that_is_being_deleted_is_no_member() {
+    let mut set = stateful("db", 3, "etcd", None);
+    // The controller may not have noticed yet.
+    set["status"] = json!({"replicas": 3, "readyReplicas": 3});
+    let mut members = pods("StatefulSet", "db", "rrr");
+    members[2]["metadata"]["deletionTimestamp"] = "2026-05-04T10:00:00Z".into();
+    let (verdict, seconds) = back_within("10 min", &with_client("db", &[set, service("db", "ClusterIP")], &members));
+    assert!(verdict == Held::Missed && seconds >= NODE_REPAIR, "{seconds}");
+}
+
+#[test]
+fn the_cluster_of_an_operator_has_only_the_pods_that_run() {
+    let mut postgres = object("Cluster", "pg", json!({"instances": 3}));
+    postgres["apiVersion"] = "postgresql.cnpg.io/v1".into();
+    postgres["status"] = json!({"instances": 3, "readyInstances": 2});
+    assert_entry(&with_client("pg-rw", &[postgres], &[]), "pg", &["instances: 2"]);
+
+    let mut kafka = object("Kafka", "log", json!({"kafka": {"replicas": 4}, "zookeeper": {"replicas": 3}}));
+    kafka["apiVersion"] = "kafka.strimzi.io/v1beta2".into();
+    kafka["status"] = json!({"observedGeneration": 1});
+    let mut brokers = pods("StrimziPodSet", "log-kafka", "rrr");
+    for pod in &mut brokers {
+        pod["metadata"]["labels"] = json!({"strimzi.io/cluster": "log"});
+    }
+    assert_entry(&with_client("log-kafka-bootstrap", &[kafka], &brokers), "log", &["instances: 3"]);
 }

@@ -36,8 +36,8 @@ fn no_pass_rests_on_the_pods_of_a_missing_object() {
     let unknown = postgres
         .must_replace(r#""postgresql.cnpg.io/v1", "kind": "Cluster""#, r#""example.test/v1", "kind": "Database""#);
     for (input, service, words) in [
-        (spread_kafka(), "bus-dual", "`kubectl get kafkas,kafkanodepools -A -o json`"),
-        (spread_kafka() + only_kafka, "bus", "`kubectl get kafkas,kafkanodepools -A -o json`"),
+        (spread_kafka(), "bus-dual", "`kubectl get kafkas,kafkanodepools,kafkatopics -A -o json`"),
+        (spread_kafka() + only_kafka, "bus", "`kubectl get kafkas,kafkanodepools,kafkatopics -A -o json`"),
         (postgres, "pg", "`kubectl get clusters.postgresql.cnpg.io,"),
         (unknown, "pg", "is not understood"),
     ] {

@@ -24,7 +24,7 @@ use std::path::{Path, PathBuf};
     nodes,all,ingress,ingressclass,configmap,limitrange,pdb,pvc,pv,sc \\
     > cluster.json
   # Only with Strimzi:
-  kubectl get kafkas,kafkanodepools -A -o json > strimzi.json
+  kubectl get kafkas,kafkanodepools,kafkatopics -A -o json > strimzi.json
   # Only with CloudNativePG:
   kubectl get clusters.postgresql.cnpg.io,poolers -A -o json > cnpg.json
   kubectl get backups.postgresql.cnpg.io,scheduledbackups -A -o json \\

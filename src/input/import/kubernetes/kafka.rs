@@ -49,21 +49,53 @@ pub(super) fn find<'a>(objects: &Objects<'a>, topology: &mut Topology) -> Vec<Wo
         if !spec.at("kafka.rack").exists() {
             brokers.failover_origin = Origin::Guessed("without `rack`, the copies of a partition may share a zone");
         }
-        workloads.push(Workload { endpoints: &["-kafka-bootstrap", "-kafka-brokers"], ..brokers });
-        workloads.push(Workload { suffix: CONTROLLERS, ..nodes_with_role(name, spec, &pools, "controller", topology) });
+        let brokers = Workload { endpoints: &["-kafka-bootstrap", "-kafka-brokers"], ..brokers };
+        let voters = Workload { suffix: CONTROLLERS, ..nodes_with_role(name, spec, &pools, "controller", topology) };
+        for nodes in [brokers, voters] {
+            // The status has no count, so all nodes are ready unless their pods show otherwise.
+            workloads
+                .push(Workload { reported_ready: nodes.replicas.filter(|_| kafka.get("status").is_set()), ..nodes });
+        }
     }
     workloads
 }
 
-/// Sets the failover of each cluster's brokers. Call this once it is known how many brokers run.
+/// Sets the failover of each cluster's brokers, from the least redundant of its topics and its defaults. Call this once
+/// it is known how many brokers run.
 pub(super) fn add_failover(objects: &Objects, workloads: &mut [Workload], topology: &mut Topology) {
+    let mut topics: HashMap<Option<ObjectName>, Vec<_>> = HashMap::new();
+    for (name, topic) in objects.all(ObjectKind::KafkaTopic) {
+        topics.entry(objects.kafka_of_topic(name, topic)).or_default().push((name, topic));
+    }
     for brokers in workloads.iter_mut().filter(|workload| workload.suffix != CONTROLLERS) {
         let Some(kafka) = objects.get(ObjectKind::Kafka, brokers.id) else { continue };
         let setting = |key| kafka.at("spec.kafka.config").get(key).positive().unwrap_or(1);
-        let copies =
+        let defaults =
             PartitionCopies { count: setting("default.replication.factor"), needed: setting("min.insync.replicas") };
-        brokers.failover = failover(copies, brokers, topology);
+        let mut weakest = defaults;
+        let mut weakest_topic = None;
+        for (name, topic) in topics.get(&Some(brokers.id)).into_iter().flatten() {
+            let copies = PartitionCopies {
+                count: topic.at("spec.replicas").positive().unwrap_or(defaults.count),
+                needed: topic.at("spec.config").get("min.insync.replicas").positive().unwrap_or(defaults.needed),
+            };
+            if redundancy(copies) < redundancy(weakest) {
+                weakest = copies;
+                weakest_topic = Some(name);
+            }
+        }
+        if let Some(name) = weakest_topic {
+            let message = "these topics are less redundant than their cluster's default, and stand for all its topics";
+            topology.warn(message, &name.label());
+            brokers.failover_origin = Origin::Guessed("its clients are assumed to need its least redundant KafkaTopic");
+        }
+        brokers.failover = failover(weakest, brokers, topology);
     }
+}
+
+/// Returns a sort key: how many copies a partition can lose before its writes stop, and then how many it has.
+fn redundancy(copies: PartitionCopies) -> (usize, usize) {
+    (copies.count.saturating_sub(copies.needed), copies.count)
 }
 
 /// Returns the `failover` setting of the brokers, or null if only one broker runs.

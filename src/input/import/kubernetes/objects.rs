@@ -34,6 +34,7 @@ pub(super) enum ObjectKind {
     Backup,
     Kafka,
     KafkaNodePool,
+    KafkaTopic,
     /// An object that has no bearing on availability.
     Irrelevant,
     Unknown,
@@ -79,6 +80,7 @@ impl ObjectKind {
             (Some("postgresql.cnpg.io"), "Pooler") => Self::Pooler,
             (Some("kafka.strimzi.io"), "Kafka") => Self::Kafka,
             (Some("kafka.strimzi.io"), "KafkaNodePool") => Self::KafkaNodePool,
+            (Some("kafka.strimzi.io"), "KafkaTopic") => Self::KafkaTopic,
             _ if IRRELEVANT.split(' ').any(|known| known == kind) => Self::Irrelevant,
             _ => Self::Unknown,
         }
@@ -181,6 +183,16 @@ impl<'a> Objects<'a> {
         self.get(ObjectKind::Kafka, cluster).map(|_| cluster)
     }
 
+    /// Returns the Kafka cluster of a topic, which may be in another namespace that the cluster watches.
+    pub fn kafka_of_topic(&self, name: ObjectName<'a>, topic: &'a Json<'a>) -> Option<ObjectName<'a>> {
+        let stated = topic.at("metadata.labels").get("strimzi.io/cluster").text()?;
+        let watches_topic = |(cluster, kafka): &(ObjectName, &Json)| {
+            let watched = kafka.at("spec.entityOperator.topicOperator.watchedNamespace").text();
+            cluster.name == stated && watched.unwrap_or(cluster.namespace) == name.namespace
+        };
+        self.all(ObjectKind::Kafka).find(watches_topic).map(|(cluster, _)| cluster)
+    }
+
     /// Records what became of each object, and warns about the attributes that are not modeled.
     pub fn record_dispositions(&self, topology: &mut Topology) {
         for &kind in self.by_kind.keys() {
@@ -189,6 +201,7 @@ impl<'a> Objects<'a> {
                     ObjectKind::Irrelevant | ObjectKind::JobPod => Disposition::Irrelevant,
                     ObjectKind::Unknown => Disposition::NotUnderstood,
                     ObjectKind::KafkaNodePool if self.kafka_of(name, object).is_none() => Disposition::NotUnderstood,
+                    ObjectKind::KafkaTopic if self.kafka_of_topic(name, object).is_none() => Disposition::NotUnderstood,
                     _ => Disposition::Imported,
                 };
                 // A pod is examined as the template of its workload.

@@ -10,7 +10,7 @@ use crate::import::document::Json;
 use crate::import::topology::{Origin, Topology};
 
 pub(super) const NO_KAFKA: &str = "the Kafka or KafkaNodePool of these is not in the input, so their quorum and \
-    replication are unknown; also import the output of `kubectl get kafkas,kafkanodepools -A -o json`";
+    replication are unknown; also import the output of `kubectl get kafkas,kafkanodepools,kafkatopics -A -o json`";
 const NO_POSTGRES: &str = "the Cluster or Pooler of these is not in the input, so their primary and failover are \
     unknown; also import the output of `kubectl get \
     clusters.postgresql.cnpg.io,backups.postgresql.cnpg.io,scheduledbackups,poolers -A -o json`";

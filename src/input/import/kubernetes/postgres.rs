@@ -7,7 +7,7 @@ use super::cron;
 use super::objects::{ObjectKind, ObjectName, Objects};
 use super::readiness::TOO_FEW;
 use super::rules::{Domain, Rules, labels};
-use super::workloads::{MAX_MEMBERS, Workload};
+use super::workloads::{MAX_MEMBERS, Workload, reported_ready};
 use crate::import::document::Json;
 use crate::import::topology::{Readers, Topology};
 use hadr_core::phrase::plural;
@@ -17,6 +17,8 @@ use std::collections::{HashMap, HashSet};
 /// The times after which the `cloudnative-pg` profile detects a failed node and a failed process, in seconds.
 const NODE_DETECTION: usize = 50;
 const PROCESS_DETECTION: usize = 25;
+/// The most by which an isolated primary stops later than the deadline for renewing its lease, in seconds.
+const STOP_AFTER_DEADLINE: usize = 3;
 /// The name endings of the operator's read-only Services: `-ro` leads to the replicas, and `-r` to any instance.
 pub(super) const READ_ONLY: [(&str, Readers); 2] = [("-ro", Readers::OnlyReplicas), ("-r", Readers::All)];
 /// The operator's default `archive_timeout`, in seconds.
@@ -62,6 +64,7 @@ pub(super) fn find<'a>(objects: &Objects<'a>, topology: &mut Topology) -> Vec<Wo
         }
         let count = spec.get("instances").count().unwrap_or(1);
         let mut workload = Workload::operated(name, count, MAX_MEMBERS, "instances", class);
+        workload.reported_ready = reported_ready(cluster, "instances", "readyInstances");
         workload.sized_by = vec![spec];
         workload.rules = rules(name, spec.get("affinity"));
         // `-app` is the Secret with the connection string.
@@ -133,12 +136,17 @@ fn failover(spec: &Json, standbys: usize) -> Value {
         |seconds| spec.get("failoverDelay").positive().map(|delay| format!("{} s", seconds + delay));
     // With a failover quorum, the operator promotes only a standby that is certain to have all commits.
     let has_failover_quorum = synchronous.get("failoverQuorum").is_true() && number.is_some_and(|n| n < standbys);
+    let lease = spec.get("primaryLease");
+    let step_down = lease.get("renewDeadlineSeconds").positive().map(|deadline| deadline + STOP_AFTER_DEADLINE);
     json!({
         "like": "cloudnative-pg",
         "replication": replication,
         "max_lag": has_failover_quorum.then_some("0 s"),
         "detect": plus_failover_delay(NODE_DETECTION).map(|ttl| json!({"lease": {"ttl": ttl}})),
         "restart_first": plus_failover_delay(PROCESS_DETECTION),
+        // A candidate waits for the lease of a primary that has not released it.
+        "status_timeout": lease.get("leaseDurationSeconds").seconds(),
+        "step_down": step_down.map(|seconds| format!("{seconds} s")),
     })
 }
 

@@ -40,16 +40,13 @@ pub(super) fn leave_out(workloads: &mut [Workload], topology: &mut Topology) {
             continue;
         };
         // Count the ready pods instead of subtracting the others, because some wanted pods may not exist: a StatefulSet
-        // creates no further pod after one that is not ready.
-        let ready = if has_down_pods {
-            workload.pods.retain(|pod| !is_not_ready(pod));
-            workload.pods.len()
-        } else if workload.pods.is_empty()
-            && let Some(reported) = workload.reported_ready
-        {
-            reported
-        } else {
-            continue;
+        // creates no further pod after one that is not ready, and a pod that is being deleted is not among them.
+        workload.pods.retain(|pod| !is_not_ready(pod));
+        let ready = match workload.reported_ready {
+            Some(reported) if workload.pods.is_empty() && !has_down_pods => reported,
+            // Without a status, a missing pod may only be missing from the input.
+            None if !has_down_pods => continue,
+            _ => workload.pods.len(),
         };
         if ready == 0 && wanted > 0 {
             workload.is_down = true;

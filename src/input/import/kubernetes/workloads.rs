@@ -156,7 +156,7 @@ pub(super) fn find<'a>(objects: &Objects<'a>, topology: &mut Topology) -> Vec<Wo
             template,
             claims: spec.get("volumeClaimTemplates").items().iter().map(ClaimTemplate::of).collect(),
             is_hook: hook(controller).is_some(),
-            reported_ready: reported_ready(controller),
+            reported_ready: reported_ready(controller, "replicas", "readyReplicas"),
             ..workload
         });
     }
@@ -188,11 +188,12 @@ fn stated_replicas(replicas: &Json) -> InstanceCount {
     }
 }
 
-/// Returns the number of pods that a controller reports as ready, or `None` if it reports no pods at all. A controller
-/// omits a ready count of 0.
-fn reported_ready(controller: &Json) -> Option<usize> {
-    controller.at("status.replicas").positive()?;
-    Some(controller.at("status.readyReplicas").count().unwrap_or(0))
+/// Returns the number of pods that a controller reports as ready, or `None` if it reports no pods at all. `total` and
+/// `ready` are the keys of its status. A controller omits a ready count of 0.
+pub(super) fn reported_ready(controller: &Json, total: &str, ready: &str) -> Option<usize> {
+    let status = controller.get("status");
+    status.get(total).positive()?;
+    Some(status.get(ready).count().unwrap_or(0))
 }
 
 /// Returns the Deployment of a ReplicaSet if the input has both, and otherwise the controller itself.
