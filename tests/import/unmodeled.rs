@@ -4,6 +4,7 @@ use super::scheduling::{NODE_REPAIR, cluster, nodes, stateful};
 use super::support::{assert_entry, back_within, from_text, imported, object, study, text, unmodeled, workload};
 use crate::support::{MustReplace, assert_omits, assert_says, hadr_in, temp_dir};
 use hadr::results::Held;
+use hadr::view;
 use serde_json::json;
 
 /// The pods of Kafka, each on a node of its own.
@@ -59,6 +60,28 @@ fn the_question_reaches_run_with_the_line_that_settles_it() {
     let words = ["INCONCLUSIVE", "the model of bus-dual is incomplete", "kafkanodepools", "accepts: [model_limits]"];
     assert_says(&run("").exits(5).stdout, &words);
     run(", accepts: [model_limits]").exits(0);
+}
+
+#[test]
+fn every_view_shows_what_is_not_modeled_even_without_an_objective() {
+    let mut app = workload("Deployment", "app", 2, json!({}));
+    app["status"] = json!({"replicas": 2, "unavailableReplicas": 2});
+    let report = study(&cluster(&nodes("ab"), &[app]), "");
+    let report = hadr::read_report("result.json", view::json(&report).as_bytes()).unwrap();
+    let mut views = vec![
+        view::answer(&report, false),
+        view::markdown(&report),
+        view::plan(&report, None, &[]).unwrap(),
+        view::timeline(&report, None, false, false).unwrap(),
+    ];
+    #[cfg(feature = "charts")]
+    views.extend([
+        view::page(&report),
+        String::from_utf8(view::chart::losses(&report, view::chart::Format::Svg).unwrap()).unwrap(),
+    ]);
+    for text in views {
+        assert_says(&text, &["The model of app is incomplete (no pod of these is ready"]);
+    }
 }
 
 #[test]

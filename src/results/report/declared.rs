@@ -64,6 +64,9 @@ pub struct Declared {
     /// What an import has not read, by its kind.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub unread: BTreeMap<String, Vec<String>>,
+    /// The services that have each text under `unmodeled`, without their places.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub unmodeled: BTreeMap<String, BTreeSet<String>>,
 }
 
 impl Report {
@@ -178,6 +181,9 @@ impl Declared {
             }
             if let Some(storage) = scenario.storage_of(name) {
                 self.stored_on.insert(name.clone(), storage.into());
+            }
+            for text in &service.unmodeled {
+                self.unmodeled.entry(text.clone()).or_default().insert(without_place(name).into());
             }
             if !service.details.is_empty() {
                 self.details.insert(name.clone(), service.details.clone());

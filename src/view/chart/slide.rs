@@ -13,6 +13,7 @@ use hadr_results::{Held, Report};
 use plotters::coord::Shift;
 use plotters::prelude::{DrawingArea, DrawingAreaErrorKind, IntoDrawingArea, RGBColor};
 use plotters::style::text_anchor::{HPos, Pos, VPos};
+use std::collections::BTreeSet;
 use std::convert::Infallible;
 
 pub(super) type Area<'p> = DrawingArea<Canvas<'p>, Shift>;
@@ -145,6 +146,9 @@ impl Slide {
         // Rows that are left out, such as totals, raise no question.
         if unread.any(|(kind, texts)| kind != "rows" && !texts.is_empty()) {
             slide.alert("preliminary: parts of the list are not included".into(), OCHER);
+        }
+        if let Some(text) = unmodeled(report) {
+            slide.alert(text, OCHER);
         }
         slide.unread = unread_counts(report);
         if let guesses @ 1.. = questions(report).len() {
@@ -325,6 +329,15 @@ pub(super) fn first_brief(most: usize, draft: &dyn Fn(usize) -> Result<Draft, St
         }
     }
     draft(1)
+}
+
+/// One line on what the scenario has under `unmodeled`: its only text, or else the services that have any.
+fn unmodeled(report: &Report) -> Option<String> {
+    let texts = &report.declared.as_ref()?.unmodeled;
+    if texts.len() <= 1 {
+        return terms::unmodeled(report).pop();
+    }
+    Some(terms::incomplete_model(report, BTreeSet::from_iter(texts.values().flatten())))
 }
 
 fn as_sentence(text: &str) -> String {

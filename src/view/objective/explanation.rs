@@ -37,8 +37,8 @@ struct PrintedFix<'a> {
 impl TextStyle {
     /// Renders the reasons of the verdicts, followed by the fixes.
     pub fn explanation(self, explanation: &Explanation) -> String {
-        let overrides = terms::overrides(&explanation.report);
-        let mut parts = Vec::from_iter(overrides.map(|text| self.paragraph(Ink::Doubtful, &text, 2)));
+        let caveats = terms::overrides(&explanation.report).into_iter().chain(terms::unmodeled(&explanation.report));
+        let mut parts = Vec::from_iter(caveats.map(|text| self.paragraph(Ink::Doubtful, &text, 2)));
         if let Some(when) = &explanation.when {
             let heading = format!("Only {}", terms::occasion(&explanation.report, when));
             parts.push(self.paragraph(Ink::Heading, &heading, 2));

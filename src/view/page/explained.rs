@@ -31,6 +31,7 @@ pub fn explained_verdicts(report: &Report) -> (Value, Vec<String>) {
     // Each objective lists all of its conditions, with their keys.
     let shared_conditions = Conditions::of(report, &ordered).shared();
     let mut notes = Vec::from_iter(hadr_results::estate::unread(report));
+    notes.extend(terms::unmodeled(report));
     for note in &summary.notes {
         if !shared_conditions.contains(&note.text) {
             notes.push(note.text.clone());

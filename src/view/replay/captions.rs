@@ -47,9 +47,14 @@ pub fn captions(report: &Report, recording: &Recording) -> Captions {
     } else {
         Some(Vec::from_iter(overload_notes.iter().map(|note| note.text.as_str())).join(" "))
     };
+    let unmodeled = terms::unmodeled(report);
     Captions {
         overload,
-        notes: notes.iter().map(|note| backticks.to_quotes(&note.text)).collect(),
+        notes: unmodeled
+            .iter()
+            .chain(notes.iter().map(|note| &note.text))
+            .map(|text| backticks.to_quotes(text))
+            .collect(),
         inventory: title::inventory(report),
         tally: design.headline.text(),
         objectives: design.objectives.iter().map(|judgment| objective(judgment, report, backticks)).collect(),

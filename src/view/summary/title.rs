@@ -12,10 +12,11 @@ use hadr_results::Report;
 const UNPRICED: usize = 5;
 
 impl TextStyle {
-    /// The title, and the first of each kind of `reliability_warnings`.
+    /// The title and the `reliability_warnings`, with only the first of those on single trials.
     pub fn title(self, report: &Report) -> String {
         let mut text = self.title_line(report);
-        for (ink, warning) in reliability_warnings(report).take(1 + usize::from(report.interrupted)) {
+        let of_trials = trial_warnings(report).take(1 + usize::from(report.interrupted));
+        for (ink, warning) in of_trials.chain(model_warnings(report)) {
             text += &self.paragraph(ink, &warning, 2);
         }
         text
@@ -34,8 +35,17 @@ pub(crate) fn heading(report: &Report) -> String {
     one_line(&format!("{}{variant}", report.title))
 }
 
-/// A warning if the run was interrupted, and one for each case in which a trial was abandoned or exceeded a limit.
+/// The reasons why any figure of a report may be wrong.
 pub fn reliability_warnings(report: &Report) -> impl Iterator<Item = (Ink, String)> {
+    trial_warnings(report).chain(model_warnings(report))
+}
+
+fn model_warnings(report: &Report) -> impl Iterator<Item = (Ink, String)> {
+    terms::unmodeled(report).into_iter().map(|text| (Ink::Doubtful, text))
+}
+
+/// A warning if the run was interrupted, and one for each case in which a trial was abandoned or exceeded a limit.
+fn trial_warnings(report: &Report) -> impl Iterator<Item = (Ink, String)> {
     let interrupted = "Interrupted: these are partial results.";
     let unstable = "Unreliable results: a trial did not stabilize or stalled without a primary in";
     let unsettled =
