@@ -231,6 +231,11 @@ impl Application {
         self.verdict == Some(Held::Missed) && !self.counts_as_late() && !self.counts_as_losing()
     }
 
+    /// Whether it would count as a miss if the reading of its list were confirmed.
+    pub fn is_likely_miss(&self) -> bool {
+        self.reservation == Some(Reservation::UnconfirmedMiss)
+    }
+
     pub fn targets(&self) -> impl Iterator<Item = &TargetResult> {
         self.rto.iter().chain(&self.rpo)
     }
@@ -268,7 +273,11 @@ impl Application {
 impl TargetResult {
     /// Whether the target is missed, but might be met once the open questions are answered.
     pub fn is_at_risk(&self) -> bool {
-        self.verdict == Held::Missed && matches!(self.reservation, Some(Reservation::Question | Reservation::Guesses))
+        self.verdict == Held::Missed
+            && matches!(
+                self.reservation,
+                Some(Reservation::UnconfirmedMiss | Reservation::Question | Reservation::Guesses)
+            )
     }
 
     /// Whether its value is within its limit, but only with a guess or a questioned cell.

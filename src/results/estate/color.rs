@@ -33,7 +33,9 @@ impl ApplicationState {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 pub enum Reservation {
-    /// It misses a target, but might meet it if a questioned cell or an unread column meant something else.
+    /// It would be red, but the reading of the list is not confirmed.
+    UnconfirmedMiss,
+    /// It misses a target, but might meet it if a questioned cell meant something else.
     Question,
     /// It misses a target with the guessed values, but might meet it with the real ones.
     Guesses,
@@ -54,6 +56,8 @@ pub enum Reservation {
     UnlistedDependency,
     /// It needs an application with a failed test, a doubt, guessed work or an unlisted dependency.
     Dependency,
+    /// It would be green, but the reading of the list is not confirmed.
+    UnconfirmedPass,
     /// It passes, but a column or a sheet is not read.
     Unread,
     /// The trials did not decide the verdict.

@@ -14,6 +14,12 @@ use std::collections::{BTreeMap, BTreeSet};
 pub const UNREAD: &str = "unread.";
 /// The kinds of unread parts that raise a question.
 const QUESTIONED: [&str; 2] = ["columns", "sheets"];
+/// The kind under `unread` that has the columns whose roles are only proposed.
+pub const PROPOSED: &str = "proposed";
+/// The kind under `unread` that has the columns of times whose roles only the user can give.
+pub const ASKED: &str = "asked";
+/// The kind under `unread` that has the code which confirms the proposed columns.
+pub const CONFIRM: &str = "confirm";
 /// An unread text is cut to this many characters for display.
 const WIDTH: usize = 50;
 
@@ -67,12 +73,30 @@ pub(super) fn unread_parts(declared: &Declared) -> impl Iterator<Item = (&String
     declared.unread.iter().filter(|(kind, names)| QUESTIONED.contains(&kind.as_str()) && !names.is_empty())
 }
 
+/// Returns the names of one kind under `unread`.
+pub(super) fn of_kind<'a>(declared: &'a Declared, kind: &str) -> &'a [String] {
+    declared.unread.get(kind).map_or(&[], Vec::as_slice)
+}
+
+/// Whether a list has a column that is only proposed or asked about. Nothing is then red or green.
+pub fn is_unconfirmed(report: &Report) -> bool {
+    let has = |kind| report.declared.as_ref().is_some_and(|declared| !of_kind(declared, kind).is_empty());
+    has(PROPOSED) || has(ASKED)
+}
+
+/// Returns each kind of part that the import has left out, with the names of those parts.
+fn left_out(declared: &Declared) -> impl Iterator<Item = (&String, &Vec<String>)> {
+    let is_left_out = |kind: &str| ![PROPOSED, ASKED, CONFIRM].contains(&kind);
+    declared.unread.iter().filter(move |(kind, texts)| is_left_out(kind) && !texts.is_empty())
+}
+
 /// Whether a column, a sheet or a cell of a list may be misread. The list may then have targets that no objective
 /// states.
 pub fn has_open_question(report: &Report) -> bool {
-    report.declared.as_ref().is_some_and(|declared| {
-        unread_parts(declared).next().is_some() || declared.doubts.values().any(|services| !services.is_empty())
-    })
+    is_unconfirmed(report)
+        || report.declared.as_ref().is_some_and(|declared| {
+            unread_parts(declared).next().is_some() || declared.doubts.values().any(|services| !services.is_empty())
+        })
 }
 
 /// Returns a phrase such as `the columns “Notes”, “Cost”`, which names at most `most` of the texts.
@@ -84,17 +108,27 @@ pub(super) fn unread_clause(kind: &str, texts: &[String], most: usize) -> String
 }
 
 /// Returns a sentence such as `Not read: the column “Notes”; the sheets “Cover”, “Log”.`, or `None` if all was read.
+/// Another on an unconfirmed reading comes first.
 pub fn unread(report: &Report) -> Option<String> {
     /// The most names that are listed for each kind.
     const NAMED: usize = 12;
-    let kinds = report.declared.as_ref()?.unread.iter().filter(|(_, texts)| !texts.is_empty());
-    let clauses = Vec::from_iter(kinds.map(|(kind, texts)| unread_clause(kind, texts, NAMED)));
-    (!clauses.is_empty()).then(|| one_line(&format!("Not read: {}.", clauses.join("; "))))
+    let declared = report.declared.as_ref()?;
+    let mut sentences = Vec::new();
+    if is_unconfirmed(report) {
+        let columns =
+            unread_clause("columns", &[of_kind(declared, ASKED), of_kind(declared, PROPOSED)].concat(), NAMED);
+        sentences.push(format!("Unconfirmed: the reading of {columns}."));
+    }
+    let clauses = Vec::from_iter(left_out(declared).map(|(kind, texts)| unread_clause(kind, texts, NAMED)));
+    if !clauses.is_empty() {
+        sentences.push(format!("Not read: {}.", clauses.join("; ")));
+    }
+    (!sentences.is_empty()).then(|| one_line(&sentences.join(" ")))
 }
 
 /// Returns a text such as `Not read: 6 columns, 1 sheet`, for a slide, which has no room for the names.
 pub fn unread_counts(report: &Report) -> Option<String> {
-    let kinds = report.declared.as_ref()?.unread.iter().filter(|(_, texts)| !texts.is_empty());
+    let kinds = left_out(report.declared.as_ref()?);
     let counts = Vec::from_iter(kinds.map(|(kind, texts)| plural(texts.len(), kind.trim_end_matches('s'))));
     (!counts.is_empty()).then(|| format!("Not read: {}", counts.join(", ")))
 }

@@ -5,7 +5,7 @@
 
 use super::application::Application;
 use super::color::ApplicationState;
-use super::doubts::{has_open_question, unread};
+use super::doubts::{has_open_question, is_unconfirmed, unread};
 use super::losses::{self, DisasterCost};
 use super::recoveries::Recoveries;
 use super::state::blocker;
@@ -32,6 +32,9 @@ pub struct Headline {
     /// A sentence on what the import did not read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unread: Option<String>,
+    /// Whether the reading of the list is not confirmed, so that no application is red or green.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_unconfirmed: bool,
     /// The number of applications.
     pub applications: usize,
     /// The number of applications that miss their RTO, whether they are red or amber.
@@ -150,6 +153,7 @@ impl Headline {
             text: one_line(&text),
             detail: one_line(&detail),
             unread: unread(report),
+            is_unconfirmed: is_unconfirmed(report),
             applications: applications.len(),
             late: applications.iter().filter(|application| application.is_late()).count(),
             losing_data: applications.iter().filter(|application| application.loses_too_much()).count(),
@@ -246,10 +250,12 @@ struct Tally {
 /// Puts the counts into words. If any application misses a target, the headline counts only the misses. Otherwise it
 /// has all other counts, so that no view shows the passes without the unproven and the unjudged applications.
 fn tally(applications: &[Application], counts: Counts, unjudged: &str) -> Tally {
+    let likely = applications.iter().filter(|application| application.is_likely_miss()).count();
     let misses = [
+        CountPhrase::new(likely, "misses its targets as read", "miss their targets as read"),
         CountPhrase::new(counts.late, "is late", "are late"),
         CountPhrase::new(counts.losing_data, "loses too much data", "lose too much data"),
-        CountPhrase::new(counts.at_risk, "is at risk", "are at risk"),
+        CountPhrase::new(counts.at_risk - likely, "is at risk", "are at risk"),
     ];
     let others = [
         CountPhrase::new(counts.passing, "meets its targets", "meet their targets"),

@@ -22,7 +22,7 @@ pub use crate::report::subjects::{
 };
 pub use application::{Application, BYLINE, FAILED_TEST, TEST_DETAILS, TargetResult};
 pub use color::{ApplicationState, Reservation};
-pub use doubts::{UNREAD, has_open_question, unread, unread_counts};
+pub use doubts::{ASKED, CONFIRM, PROPOSED, UNREAD, has_open_question, is_unconfirmed, unread, unread_counts};
 pub use headline::{Counts, Headline};
 pub use losses::{DisasterCost, LOSS_PER_HOUR, rate_path, saved_loss, unread_rate};
 pub use main_wait::MainWait;

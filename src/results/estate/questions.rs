@@ -5,7 +5,7 @@
 //! guess share one question. The *subjects* of a question are the applications, teams or other entries that it is about.
 
 use super::application::{Application, shares_conditions};
-use super::doubts::{ImportDoubt, UNREAD, doubts, unread_clause, unread_parts};
+use super::doubts::{ASKED, CONFIRM, ImportDoubt, PROPOSED, UNREAD, doubts, of_kind, unread_clause, unread_parts};
 use super::losses::{rate_path, unread_rate};
 use super::state::{applications, blocker};
 use super::topics::{Topic, answer, may_affect};
@@ -81,6 +81,8 @@ pub enum QuestionKind {
     Unread,
     /// A loss per hour that is not one amount.
     Rate,
+    /// All columns whose roles are proposed or asked about.
+    Reading,
 }
 
 /// The guesses that share one question.
@@ -100,7 +102,7 @@ struct GuessGroup<'a> {
 
 /// Returns the open questions of a report, the most important first.
 ///
-/// The question on unread columns comes first. The questions on cells follow, those with the most rows first. Then come
+/// The questions on columns come first. The questions on cells follow, those with the most rows first. Then come
 /// the unread rates, the guesses that can change a verdict, by the largest share of a limit that each takes, and last
 /// the other guesses.
 pub fn questions(report: &Report) -> Vec<Question> {
@@ -118,7 +120,8 @@ pub fn questions(report: &Report) -> Vec<Question> {
         (!may_block, Reverse(doubt.services.len()))
     });
 
-    let mut questions = Vec::from_iter(Question::about_unread(&declared));
+    let mut questions =
+        Vec::from_iter(Question::about_reading(&declared).into_iter().chain(Question::about_unread(&declared)));
     questions.extend(doubts.into_iter().map(|doubt| Question::about_cell(doubt, report, &declared)));
     questions.extend(Question::about_rates(&applications, report));
     questions.extend(ranked_questions(groups, report));
@@ -259,6 +262,36 @@ impl Question {
             });
         }
         questions
+    }
+
+    /// Returns the question on the proposed and the asked columns, or `None` if the reading needs no confirmation.
+    fn about_reading(declared: &Declared) -> Option<Self> {
+        let [proposed, asked, code] = [PROPOSED, ASKED, CONFIRM].map(|kind| of_kind(declared, kind));
+        let (text, option) = match (asked.first(), proposed.first()) {
+            (Some(first), _) => (
+                format!("What are the times in {}?", unread_clause("columns", asked, NAMED)),
+                Some(shell_option("--column", &format!("ROLE={first}"))),
+            ),
+            (None, Some(_)) => (
+                format!("Is the reading of {} right?", unread_clause("columns", proposed, NAMED)),
+                code.first().map(|code| format!("--confirm {code}")),
+            ),
+            (None, None) => return None,
+        };
+        let mut paths = Vec::new();
+        for kind in [ASKED, PROPOSED, CONFIRM] {
+            paths.extend(of_kind(declared, kind).iter().map(|name| format!("{UNREAD}{kind}.{name}")));
+        }
+        Some(Self {
+            kind: QuestionKind::Reading,
+            text: one_line(&text),
+            answer: "as read".into(),
+            keys: paths.clone(),
+            paths,
+            option,
+            can_change_verdict: true,
+            ..Self::default()
+        })
     }
 
     /// Returns the question on unread columns and sheets, or `None` if all were read or ignored.

@@ -9,7 +9,7 @@
 
 use super::application::{self, Application, TargetResult};
 use super::color::{ApplicationState, Reservation};
-use super::doubts::{ImportDoubt, doubts, unread_parts};
+use super::doubts::{ImportDoubt, doubts, is_unconfirmed, unread_parts};
 use super::losses;
 use super::recoveries::Recoveries;
 use super::topics::Topic;
@@ -59,7 +59,8 @@ pub fn applications_of(report: &Report, objectives: &[&Verdict]) -> Vec<Applicat
         let loss_rank = has_rates.then(|| losses::rank(application));
         // Times are not negative, so their bits sort as they do.
         let recovery_time = application.recovery_time.map(f64::to_bits);
-        (verdict_rank, loss_rank, application.state, application.tier.unwrap_or(u32::MAX), recovery_time)
+        let is_certain = application.state == ApplicationState::Red || application.is_likely_miss();
+        (verdict_rank, loss_rank, !is_certain, application.state, application.tier.unwrap_or(u32::MAX), recovery_time)
     });
     applications
 }
@@ -125,7 +126,7 @@ struct Assessor<'a> {
     /// The services that are restored from a backup in a failure which an RTO covers.
     restored: BTreeSet<&'a str>,
     questioned: Questioned<'a>,
-    /// Whether a column or a sheet of the list was not read.
+    /// Whether a column or a sheet of the list is left over, which qualifies only passes.
     has_unread_parts: bool,
     /// The reservations about each service itself.
     reservations: BTreeMap<&'a str, BTreeSet<Reservation>>,
@@ -247,6 +248,9 @@ impl<'a> Assessor<'a> {
                 self.reassess_pass(target, &application.name);
             }
         }
+        if is_unconfirmed(self.report) {
+            application.rto.iter_mut().chain(&mut application.rpo).for_each(TargetResult::withhold_color);
+        }
         application.verdict = Held::worst(application.targets().map(|target| target.verdict));
         let deciding = application.targets().filter(|target| Some(target.verdict) == application.verdict);
         let worst = deciding.map(|target| (target.state, target.reservation.clone())).min();
@@ -269,7 +273,7 @@ impl<'a> Assessor<'a> {
     /// The *best case* is the recovery time if no guessed or questioned time passes, and no team is short of people.
     fn reservation_of_missed_rto(&self, rto: &TargetResult, application: &str) -> Option<Reservation> {
         let service = without_place(application);
-        if self.has_unread_parts || self.questioned.rto.contains(service) {
+        if self.questioned.rto.contains(service) {
             return Some(Reservation::Question);
         }
         let best_case = self.report.best_cases.get(&rto.objective).and_then(|cases| cases.get(application));
@@ -294,7 +298,7 @@ impl<'a> Assessor<'a> {
     fn assess_rpo(&self, rpo: &mut TargetResult, application: &str) {
         let service = without_place(application);
         let is_guessed = rpo.value.is_some_and(|loss| self.is_guessed_loss(loss, service));
-        let if_missed = if self.has_unread_parts || self.questioned.rpo.contains(service) {
+        let if_missed = if self.questioned.rpo.contains(service) {
             Some(Reservation::Question)
         } else if is_guessed {
             Some(Reservation::Guesses)
@@ -399,6 +403,18 @@ impl TargetResult {
             self.verdict = decide(Measured::from_verdict(self.verdict), &[decision::Doubt::GuessedPass]);
         }
         self.reservation = reservation;
+    }
+
+    /// Makes it amber because the reading of its list is not confirmed. Even a test may be a misread column.
+    fn withhold_color(&mut self) {
+        match (self.state, &self.reservation) {
+            (ApplicationState::Red, _) | (_, Some(Reservation::Queue { .. })) => {
+                (self.state, self.reservation) = (ApplicationState::Amber, Some(Reservation::UnconfirmedMiss));
+            }
+            (ApplicationState::Green, _) => self.assess(None, Some(Reservation::UnconfirmedPass)),
+            (_, Some(Reservation::Unread)) => self.reservation = Some(Reservation::UnconfirmedPass),
+            _ => {}
+        }
     }
 }
 

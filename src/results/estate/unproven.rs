@@ -4,6 +4,7 @@
 //! objections make the verdicts on their objectives inconclusive.
 
 use super::application::TargetResult;
+use super::doubts::is_unconfirmed;
 use super::state::{applications_of, missing_targets};
 use crate::objective::decision::Doubt;
 use crate::objective::note::Unproven;
@@ -15,11 +16,15 @@ use std::collections::BTreeSet;
 /// Objects to the verdicts that a guess or a questioned cell could reverse. [`Report::best_cases`] must be filled in
 /// before.
 pub fn raise_objections_to_guesses(report: &mut Report) -> Vec<Objection> {
-    if !is_estate(report) {
-        return Vec::new();
+    let mut objections = Vec::new();
+    if is_estate(report) {
+        objections.extend(guessed_misses(report));
+        objections.extend(unproven_passes(report));
     }
-    let mut objections = guessed_misses(report);
-    objections.extend(unproven_passes(report));
+    if is_unconfirmed(report) {
+        let to_whole = |objective| Objection { objective, part: VerdictPart::Whole, doubt: Doubt::UnconfirmedReading };
+        objections.extend((0..report.objectives.len()).map(to_whole));
+    }
     objections
 }
 

@@ -36,6 +36,8 @@ pub enum Doubt {
     IncompleteSearch,
     /// Other values of the uncertain inputs give another verdict.
     UncertainInputs,
+    /// The columns of the list may mean something else, including those of its tests.
+    UnconfirmedReading,
     /// A real test has measured a figure above the limit.
     MissedInTest,
 }
@@ -44,7 +46,7 @@ pub enum Doubt {
 /// it.
 pub fn decide(measured: Measured, doubts: &[Doubt]) -> Held {
     if doubts.contains(&Doubt::MissedInTest) {
-        return Held::Missed;
+        return if doubts.contains(&Doubt::UnconfirmedReading) { Held::Undecided } else { Held::Missed };
     }
     if doubts.iter().any(|doubt| doubt.could_reverse(measured)) {
         return Held::Undecided;
@@ -65,6 +67,7 @@ impl Doubt {
             }
             Self::GuessedMiss => measured == Measured::AboveLimit,
             Self::IncompleteSearch | Self::MissedInTest => measured != Measured::AboveLimit,
+            Self::UnconfirmedReading => measured != Measured::Untested,
             Self::MeanTimes | Self::UncertainInputs => true,
         }
     }

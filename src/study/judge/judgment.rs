@@ -36,7 +36,7 @@ impl Judgment {
     /// the user.
     pub fn with_guesses_confirmed(&self) -> Report {
         let mut ruling = self.ruling.clone();
-        ruling.withdraw(&[Doubt::GuessedPass, Doubt::GuessedMiss]);
+        ruling.withdraw(&[Doubt::GuessedPass, Doubt::GuessedMiss, Doubt::UnconfirmedReading]);
         ruling.into_report()
     }
 }

@@ -144,7 +144,9 @@ impl Slide {
         }
         let mut unread = report.declared.iter().flat_map(|declared| &declared.unread);
         // Rows that are left out, such as totals, raise no question.
-        if unread.any(|(kind, texts)| kind != "rows" && !texts.is_empty()) {
+        if hadr_results::estate::is_unconfirmed(report) {
+            slide.alert("Unconfirmed: the list may be misread".into(), OCHER);
+        } else if unread.any(|(kind, texts)| kind != "rows" && !texts.is_empty()) {
             slide.alert("preliminary: parts of the list are not included".into(), OCHER);
         }
         if let Some(text) = unmodeled(report) {

@@ -157,6 +157,9 @@ pub(crate) fn omitted(others: &[Application]) -> String {
 
 /// Returns the word for an application's verdict and state, and their color. The word is empty without a target.
 pub(crate) fn status(application: &Application) -> (&'static str, Ink) {
+    if application.is_likely_miss() {
+        return ("FAIL?", Ink::Doubtful);
+    }
     application.verdict.map_or_default(|held| word(held, application.state))
 }
 
@@ -172,6 +175,8 @@ pub(crate) fn word(verdict: Held, state: ApplicationState) -> (&'static str, Ink
 /// Completes a sentence that begins with an amber application.
 pub(crate) fn reason(reservation: &Reservation) -> String {
     match reservation {
+        Reservation::UnconfirmedMiss => "misses a target if the list is read correctly".into(),
+        Reservation::UnconfirmedPass => "passes if the list is read correctly".into(),
         Reservation::Question => "misses a target, unless an open question changes that".into(),
         Reservation::Guesses => "misses a target only with hadr's guesses".into(),
         Reservation::Queue { team } => one_line(&format!("is late only waiting for {team}")),

@@ -46,7 +46,7 @@ pub(crate) fn with_keys(questions: &[Question]) -> Option<Table> {
         table.row(vec![format!("  {text}").into(), answer.into()]);
         let or_option = option.as_ref().map_or_default(|option| format!(", or {option}"));
         let keys = match kind {
-            QuestionKind::Unread => format!("unread{or_option}"),
+            QuestionKind::Unread | QuestionKind::Reading => format!("unread{or_option}"),
             QuestionKind::Cell if keys[0].starts_with(DOUBTS) => format!("doubts{or_option}"),
             _ if *is_sum => format!("in parts: {}", some_of(keys, 2 * NAMED_KEYS)),
             _ => some_of(keys, NAMED_KEYS),

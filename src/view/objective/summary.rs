@@ -166,7 +166,13 @@ impl Headline {
     pub fn of_estate(estate: &Estate) -> Self {
         let headline = &estate.headline;
         // The words for applications call an inconclusive verdict "unproven", which is wrong if one of them is at risk.
-        let word = if headline.counts.at_risk > 0 { terms::verdict } else { terms::application_verdict };
+        let word: fn(Held) -> (&'static str, Ink) = if headline.is_unconfirmed {
+            |_| ("UNCONFIRMED", Ink::Doubtful)
+        } else if headline.counts.at_risk > 0 {
+            terms::verdict
+        } else {
+            terms::application_verdict
+        };
         Self { verdict: headline.verdict, tally: headline.text.clone(), word }
     }
 
