@@ -196,7 +196,7 @@ fn log(teams: u32) -> String {
 
 /// Each application needs the one with a third of its number, a quarter are restored, and a team has eight.
 fn list(rows: u32) -> String {
-    let mut text = "Application,Site,Standby site,RTO,RPO,Depends on,Protection,Lag,Backup interval,Recovery time,\
+    let mut text = "Application,Site,DR site,RTO,RPO,Depends on,Protection,Lag,Backup interval,Recovery time,\
                     Recovery team\n"
         .to_owned();
     for row in 1..=rows {

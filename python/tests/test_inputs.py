@@ -121,8 +121,9 @@ def test_a_workbook_is_a_log() -> None:
 def test_a_list_takes_its_answers_as_options() -> None:
     applications = hadr.load(ROOT / "tests/fixtures/import/questions/max-downtime.csv")
     unanswered = applications.run()
-    assert (unanswered.verdict, unanswered.questions[0]["kind"]) == ("undecided", "unread")
-    assert applications.run(ignore_rest=True).verdict == "met"
+    assert (unanswered.verdict, unanswered.questions[0]["kind"]) == ("undecided", "reading")
+    assert applications.run(ignore_rest=True).verdict == "undecided"
+    assert applications.run(confirm=unanswered.questions[0]["option"].split()[1]).verdict == "missed"
     answered = applications.run(column={"rto": "Max downtime (hrs)"})
     assert {row["name"] for row in answered.applications if row["state"] == "red"} == {"ERP", "Warehouse"}
 

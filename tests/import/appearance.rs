@@ -221,12 +221,12 @@ fn a_described_protection_is_read_or_named() {
 }
 
 #[test]
-fn the_only_column_that_can_hold_the_names_is_taken() {
+fn the_only_column_that_can_hold_the_names_is_proposed() {
     for imported in [page(&PAGE.must_replace("Application", "Kind")), sheet("No.,Kind,RTO,Recovery\n1,erp,4 h,6 h")] {
         assert_eq!(body(&imported), body(&sheet(PLAIN)));
-        assert_warns(&imported, "no other can hold them: `Kind`");
+        assert_eq!(super::support::unread(&imported, "proposed"), ["Kind"]);
     }
-    assert_warns(&try_import(&["Kind,Owner,RTO\nerp,Kim,4 h"], &[]).unwrap(), "`Kind` (name: the column of the names)");
+    assert_eq!(super::support::unread(&sheet("Kind,Keeper,RTO\nerp,Kim,4 h"), "proposed"), ["Kind"]);
 }
 
 #[test]

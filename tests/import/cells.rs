@@ -1,6 +1,8 @@
 //! A cell is understood whole, or puts the verdicts of its application in doubt.
 
-use super::support::{asks, assert_entry, assert_warns, body, doubts, questions, sheet, study, try_import, values};
+use super::support::{
+    asks, assert_entry, assert_warns, body, doubts, questions, sheet, study, try_import, unread, values,
+};
 use crate::support::{Cases, Random, assert_says, sample_size};
 use hadr::import::Imported;
 use hadr::results::{Held, Metric};
@@ -109,9 +111,9 @@ fn an_unread_column_on_a_protection_is_a_question_whatever_it_says() {
 }
 
 #[test]
-fn a_remark_in_the_header_of_a_time_is_a_doubt() {
+fn a_remark_in_the_header_of_a_time_makes_it_a_proposal() {
     for header in ["Recovery (best case)", "Recovery (business days)", "Lag (at night)"] {
-        assert_says(&doubts(&sheet(&format!("Name,RTO,{header}\na,2 days,1 h"))).concat(), &[header]);
+        assert_eq!(unread(&sheet(&format!("Name,RTO,{header}\na,2 days,1 h")), "proposed"), [header]);
     }
 }
 

@@ -39,7 +39,7 @@ fn the_row_above_or_a_position_chooses_between_equal_headers() {
         ",,Actual,Actual,Target,Target\nApplication,Tier,RTO,RPO,RTO,RPO",
     ] {
         let list = format!("{header}\n{rows}");
-        let achieved = if header.contains("Actual") { "RTA,RPA" } else { "Estimated RTO,Estimated RPO" };
+        let achieved = if header.contains("Actual") { "RTO actual,RPO actual" } else { "Estimated RTO,Estimated RPO" };
         let plain = sheet(&format!("Application,Tier,{achieved},RTO,RPO\n{rows}"));
         assert_eq!(values(&sheet(&list)), values(&plain), "{header}");
         let chosen = try_import(&[&list], &[("rto", "#3"), ("rpo", "#6")]).unwrap();

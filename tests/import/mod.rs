@@ -34,6 +34,7 @@ mod protections;
 mod questions;
 mod quorums;
 mod readiness;
+mod readings;
 mod registers;
 mod replicas;
 #[cfg(feature = "charts")]

@@ -1,6 +1,6 @@
 //! What a register holds beside its targets: owners, teams, and the last test.
 
-use super::support::{Results, case, doubts, sheet, study};
+use super::support::{Results, case, doubts, sheet, study, text, try_import};
 use crate::support::{assert_omits, assert_says, hadr_in, temp_dir};
 use hadr::results::Held::{Met, Missed};
 
@@ -59,7 +59,7 @@ fn measured_times_replace_guesses() {
     let results = Results::of(&case("measured-columns"));
     assert_eq!([results.recovery("Orders"), results.loss("Payroll")], [(Missed, 15.5), (Missed, 168.0)]);
     assert_eq!([results.recovery("Files").0, results.recovery("Mail").0], [Missed, Met]);
-    for header in ["RTA", "Current RTO", "Achievable RTO", "RTO (tested)", "Actual Recovery (hrs)"] {
+    for header in ["RTA", "Current RTO", "Achievable RTO", "Measured RTO", "Actual Recovery (hrs)"] {
         assert_eq!(Results::of(&sheet(&format!("Name,RTO,{header}\na,8 h,9 h"))).recovery("a"), (Missed, 10.5));
     }
     let synchronous = sheet("Name,RPO,Protection,RPA\na,0,Sync replication,30 min");
@@ -76,7 +76,8 @@ fn a_measured_time_is_no_guess_but_a_condition_of_those_that_wait() {
 
 #[test]
 fn a_measured_restore_includes_the_copy() {
-    assert_eq!(Results::of(&case("measured-restore")).recovery("File shares"), (Met, 21.5));
+    let imported = try_import(&[&text("lists/measured-restore.csv")], &[("recovery", "Recovery Time Actual")]).unwrap();
+    assert_eq!(Results::of(&imported).recovery("File shares"), (Met, 21.5));
 }
 
 #[test]

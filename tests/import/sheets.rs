@@ -43,9 +43,8 @@ fn a_cell_that_cannot_be_read_is_a_question_with_a_remedy() {
         ("Name,Tier\nerp,1\n\nERP,2", "erp, erp #2: `erp` is the name of rows that differ"),
         ("Name,Needs\nfiles,\nerp,filse", "erp: `filse` is not in the list of applications, and is taken for `files`"),
         ("Name,Needs\na,b\nb,c\nc,a", "c: `c` -> `a` -> `b` -> `c` is a cycle, so its first step is left out"),
-        ("Name,RTO (east),RTO (west)\na,1 h,2 h", "a: the columns `RTO (east)` and `RTO (west)` may each be the `rto`"),
+        ("Name,RTO (h),RTO (min)\na,1,2", "a: the columns `RTO (h)` and `RTO (min)` may each be the `rto`"),
         ("Name,Tier\nlocal,1", "local #1: `local` has a meaning in a scenario: rename"),
-        ("Kind,Keeper,RTO\nerp,Kim,4 h", "erp: the column `Kind` is taken for the names"),
     ] {
         assert_says(&asks(text), &[message]);
     }

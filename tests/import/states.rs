@@ -14,6 +14,7 @@ fn answered(name: &str, bytes: &[u8], values: &[(&str, &str, &str)]) -> Imported
     let mut options = Options::default();
     options.values = values.iter().map(|&(role, text, meaning)| (role.into(), text.into(), meaning.into())).collect();
     options.ignores_rest = true;
+    options.confirm = super::support::unread(&import_with(&[(name, bytes)], &options).unwrap(), "confirm").pop();
     import_with(&[(name, bytes)], &options).unwrap()
 }
 
@@ -21,7 +22,7 @@ fn bytes(name: &str) -> Vec<u8> {
     fs::read(path(&format!("planner/{name}"))).unwrap()
 }
 
-/// Its unread columns and sheets are ignored.
+/// Its reading is confirmed, and what that leaves over is ignored.
 fn register(name: &str, values: &[(&str, &str, &str)]) -> Imported {
     answered(name, &bytes(name), values)
 }
@@ -141,7 +142,7 @@ fn what_was_not_read_is_in_the_result() {
         ("teams.xlsx", "Not read: the column “Parallel recoveries”."),
         ("dependency-matrix.xlsx", "Not read: the sheet “Matrix”."),
         ("tier-headings.xlsx", "Not read: the rows “Tier 1 - RTO 8 hours”, “Tier 2 - RTO 48 hours”."),
-        ("test-duration.csv", "Not read: the column “Test duration (hh:mm)”."),
+        ("test-duration.csv", "Unconfirmed: the reading of the column “Test duration (hh:mm)”."),
     ] {
         assert_eq!(unread(&study(&unanswered(name), "")).as_deref(), Some(line));
     }

@@ -176,7 +176,19 @@ pub fn questions(imported: &Imported) -> String {
     doubts(imported).iter().map(|doubt| format!("{doubt}\n")).collect()
 }
 
-/// Imports a fixture with some answers. It ignores the unread rest, and confirms each other cell with the option that its
+/// The names of one kind under `unread`.
+pub fn unread(imported: &Imported, kind: &str) -> Vec<String> {
+    model(imported).design().scenario.unread.get(kind).cloned().unwrap_or_default()
+}
+
+/// Imports files, and again with the code that the first import shows.
+pub fn confirm(files: &[(&str, &[u8])], mut options: Options) -> Imported {
+    options.confirm = unread(&import_with(files, &options).unwrap(), "confirm").pop();
+    assert!(options.confirm.is_some(), "nothing is proposed");
+    import_with(files, &options).unwrap()
+}
+
+/// Imports a fixture with some answers. It confirms the reading, ignores the unread rest, and confirms each other cell with the option that its
 /// question names.
 pub fn confirmed(name: &str, columns: &[(&str, &str)], values: &[(&str, &str, &str)]) -> Imported {
     let bytes = std::fs::read(path(name)).unwrap();
@@ -185,10 +197,12 @@ pub fn confirmed(name: &str, columns: &[(&str, &str)], values: &[(&str, &str, &s
     options.columns = columns.iter().map(|&(role, name)| (role.into(), name.into())).collect();
     options.values = values.iter().map(|&(role, text, meaning)| (role.into(), text.into(), meaning.into())).collect();
     options.ignores_rest = true;
+    options.confirm = unread(&import(&options), "confirm").pop();
+    options = import(&options).options;
     for doubt in model(&import(&options)).design().scenario.doubts.values() {
         let (role, text) = doubt.value.as_ref().and_then(|value| value.split_once(':')).unwrap();
-        let text = text.trim_end_matches('=');
-        options.values.push((role.into(), text.into(), text.into()));
+        let (text, meaning) = text.rsplit_once('=').unwrap_or((text, ""));
+        options.values.push((role.into(), text.into(), if meaning.is_empty() { text } else { meaning }.into()));
     }
     let imported = import(&options);
     assert_eq!(doubts(&imported), [""; 0], "{name}");

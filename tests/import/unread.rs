@@ -1,6 +1,6 @@
-//! Unread columns and sheets are one question, and no verdict that an open question could reverse is certain.
+//! Left-over columns and sheets are one question, and no verdict that an open question could reverse is certain.
 
-use super::support::{Results, doubts, imported, path, sheet, study, text, try_import};
+use super::support::{Results, confirm, doubts, imported, path, sheet, study, text, try_import, unread};
 use crate::support::{MustReplace, assert_omits, assert_says, hadr_in, read_text, temp_dir};
 use hadr::import::{Imported, Options, import_with};
 use hadr::results::Held;
@@ -23,19 +23,18 @@ fn with_fixture(name: &str) -> TempDir {
 }
 
 #[test]
-fn an_unread_column_of_targets_gives_no_pass() {
+fn an_unusual_column_of_targets_gives_no_color_until_it_is_chosen() {
     let list = text("questions/max-downtime.csv");
     for header in ["Max downtime (hrs)", "MTD (hrs)", "Max. Ausfallzeit (Std.)", "Durée maximale d'interruption (h)"] {
         let list = list.must_replace("Max downtime (hrs)", header);
         let open = sheet(&list);
-        assert_says(&open.unread.join("\n"), &[&format!("column `{header}`: 4 | 2 | 24"), "lacks the roles rto,"]);
+        assert_eq!(unread(&open, "proposed"), [header]);
         let report = study(&open, "");
         let all = applications(&report);
-        assert!(all.len() == 5 && all.iter().all(|one| one.is_unproven() && one.state == Amber), "{header}");
+        assert!(all.len() == 5 && all.iter().all(|one| one.state == Amber), "{header}");
         assert!(report.objectives.iter().all(|objective| objective.verdict == Held::Undecided));
-        assert_says(&Headline::of(&report, &all).text, &["recovery times are not judged"]);
-        let asked = &questions(&report)[0];
-        assert_eq!((asked.kind, &asked.paths[..]), (QuestionKind::Unread, &[format!("unread.columns.{header}")][..]));
+        assert_says(&Headline::of(&report, &all).text, &["2 of 5 applications miss their targets as read"]);
+        assert_eq!(questions(&report)[0].kind, QuestionKind::Reading);
 
         // ERP takes 12 h of 4 h, and Warehouse 8 h of 2 h.
         let answered = try_import(&[&list], &[("rto", header)]).unwrap();
@@ -56,11 +55,11 @@ fn run_takes_the_answers_and_exits_with_5_until_then() {
     let folder = with_fixture("max-downtime.csv");
     let run = |options: &str| hadr_in(folder.path(), &format!("run max-downtime.csv {options}"));
     let open = run("").exits(5);
-    assert_says(&open.stdout, &["UNPROVEN: ", "Does anything matter in the column “Max downtime (hrs)”?"]);
+    assert_says(&open.stdout, &["UNCONFIRMED: ", "Is the reading of the column “Max downtime (hrs)” right?"]);
     assert_omits(&open.stdout, &["PASS"]);
-    assert_says(&open.stderr, &["4 | 2 | 24", "--column \"ROLE=Max downtime (hrs)\"", "--ignore-rest"]);
+    assert_says(&open.stderr, &["RTO Max downtime (hrs)? 4", "--column \"ROLE=HEADER\"", "--confirm "]);
 
-    let ignored = run("--ignore-rest").exits(0);
+    let ignored = run("--column \"ignore=Max downtime (hrs)\"").exits(0);
     assert_says(&ignored.stdout, &["PASS: ", "recovery times are not judged"]);
     assert_says(&run("--column rto=#3").exits(3).stderr, &["`#3` is a position"]);
     assert_says(&run("--column \"rto=Max downtime (hrs)\"").exits(4).stdout, &["2 of 5 applications are late"]);
@@ -90,9 +89,9 @@ fn each_command_reads_a_list_as_its_import_does() {
 }
 
 #[test]
-fn an_unread_column_of_sites_gives_no_red() {
+fn a_proposed_column_of_sites_gives_no_color() {
     let names = ["Website", "Payment Gateway", "Payroll", "Stock"];
-    assert_eq!(states(&imported("questions/live-site.csv"), names), [Amber; 4]);
+    assert_eq!(states(&imported("questions/live-site.csv"), names), [Amber, Grey, Grey, Amber]);
     let answered = try_import(&[&text("questions/live-site.csv")], &[("site", "Live site")]).unwrap();
     assert_eq!(states(&answered, names), [Green, Grey, Grey, Green]);
     assert_eq!(Results::of(&answered).recovery("Website"), (Held::Met, 2.5));
@@ -118,7 +117,7 @@ fn ignoring_the_rest_settles_only_the_columns_of_today() {
 fn a_list_without_targets_does_not_pass_beside_an_unread_column() {
     let folder = temp_dir();
     fs::write(folder.path().join("a.csv"), "Name,Recovery,Frist\na,9 h,4 h").unwrap();
-    assert_says(&hadr_in(folder.path(), "run a.csv").exits(5).stdout, &["UNPROVEN: ", "no row has an RTO"]);
+    assert_says(&hadr_in(folder.path(), "run a.csv").exits(5).stdout, &["UNCONFIRMED: ", "no row has an RTO"]);
 }
 
 #[test]
@@ -126,16 +125,15 @@ fn the_survey_has_each_unread_part_with_its_cells() {
     let bytes = fs::read(path("questions/college.xlsx")).unwrap();
     let files = [("college.xlsx", &bytes[..])];
     let mut options = Options::default();
-    options.ignored = vec!["Contact".into(), "Gone".into()];
+    options.ignored = vec!["Run by".into(), "Gone".into(), "Longest outage".into()];
     let unread = &survey(&files, &options)["unread"];
     let expected = json!([
-        {"kind": "column", "name": "Longest outage", "option": "Longest outage", "cells": ["4 h", "8 h", "12 h"]},
-        {"kind": "column", "name": "Run by", "option": "Run by", "cells": ["Main campus", "Vendor"]},
+        {"kind": "column", "name": "Contact", "option": "Contact", "cells": ["ext. 210", "ext. 344", "ext. 101"]},
         {"kind": "sheet", "name": "Read me", "option": null, "cells": ["College DR register"]},
     ]);
     assert_eq!((&unread["parts"], &unread["lacking"][0]), (&expected, &json!("rto")));
 
-    options.ignored.extend(["Longest outage".into(), "Run by".into()]);
+    options.ignored.push("Contact".into());
     assert_eq!(questions(&study(&import_with(&files, &options).unwrap(), ""))[0].paths, ["unread.sheets.Read me"]);
     options.sheets = vec!["Systems".into()];
     let report = study(&import_with(&files, &options).unwrap(), "");
@@ -232,7 +230,7 @@ fn a_site_without_any_dr_site_may_be_a_provider_in_unknown_words() {
 
 #[test]
 fn an_estimate_is_no_test() {
-    let estimated = imported("questions/estimate.csv");
+    let estimated = confirm(&[("a.csv", text("questions/estimate.csv").as_bytes())], Options::default());
     let results = Results::of(&estimated);
     assert_eq!((results.get("Pricing").state, results.loss("Pricing")), (Red, (Held::Missed, 4.0)));
     assert!(results.0.iter().all(|one| !one.has_failed_test()));

@@ -11,10 +11,14 @@ use hadr_input::import::add_kept_choices;
 #[derive(Args, Default, PartialEq)]
 #[command(next_help_heading = "Lists of applications")]
 pub struct Answers {
+    /// Confirm the reading that hadr has proposed for a list, with the code that it has printed. What that reading leaves
+    /// over is ignored
+    #[arg(long, value_name = "CODE")]
+    confirm: Option<String>,
     /// Name the column of a role in a table: name, id, tier, rto, rpo, recovery, memory, data-size, users, protection, lag,
-    /// backup-interval, log-interval, failover, order, site, dr-site, backup-site, owner, team, team-size, test-date,
-    /// test-result, test-recovery-time, test-data-loss, availability-target, loss-per-hour, needs, needed-by, caller,
-    /// callee, relation or ignore
+    /// backup-interval, copy-interval, log-interval, failover, order, site, dr-site, backup-site, owner, team, team-size,
+    /// test-date, test-result, test-recovery-time, test-data-loss, current-rto, current-rpo, availability-target,
+    /// loss-per-hour, needs, needed-by, caller, callee, relation or ignore
     #[arg(long = "column", value_name = "ROLE=NAME", value_parser = pair)]
     columns: Vec<(String, String)>,
     /// Answer a question: say what a value means, as in 'dr-site:Out of scope=none', 'recovery:a day or two=2 days' or
@@ -22,7 +26,7 @@ pub struct Answers {
     /// header, and means 'only the work' or 'from the disaster'
     #[arg(long = "value", value_name = "ROLE:VALUE[=MEANING]", value_parser = value)]
     values: Vec<(String, String, String)>,
-    /// Say that the columns and sheets which are still unread change no verdict
+    /// Say that the columns and sheets which are left over change no verdict
     #[arg(long)]
     ignore_rest: bool,
     /// Destroy only this primary site of a list; by default, each is destroyed in turn
@@ -46,6 +50,7 @@ impl Answers {
         options.columns.clone_from(&self.columns);
         options.values.clone_from(&self.values);
         options.ignores_rest = self.ignore_rest;
+        options.confirm.clone_from(&self.confirm);
         options.lost_site.clone_from(&self.lose);
         options.sheets.clone_from(&self.sheets);
         options.bandwidth.clone_from(&self.bandwidth);

@@ -12,6 +12,7 @@ pub fn command<'n>(files: impl Iterator<Item = &'n str>, options: &Options) -> S
         words.push(shell_option("--value", &format!("{role}:{text}={meaning}")));
     }
     words.extend(options.ignores_rest.then(|| "--ignore-rest".into()));
+    words.extend(options.confirm.iter().map(|code| shell_option("--confirm", code)));
     words.extend(options.lost_site.iter().map(|site| shell_option("--lose", site)));
     words.extend(options.entries.iter().map(|entry| shell_option("--entry", entry)));
     words.extend(options.bandwidth.iter().map(|rate| shell_option("--bandwidth", rate)));

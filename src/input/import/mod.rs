@@ -15,6 +15,7 @@ mod links;
 mod parse;
 mod readers;
 mod sheets;
+mod stale;
 mod telemetry;
 mod terraform;
 mod topology;
@@ -31,7 +32,7 @@ use hadr_core::value::DataRate;
 use hints::Hints;
 pub use kept::add_kept_choices;
 use parse::BadLine;
-use sheets::{Choices, Mistakes, Remedy, Search};
+use sheets::{Choices, Mistakes, Outcome, Remedy, Search};
 pub use sheets::{TIER_TARGETS, has_list, survey};
 use std::collections::BTreeSet;
 use topology::Topology;
@@ -62,8 +63,11 @@ pub struct Options {
     /// The names of unread columns and sheets that are declared to change no verdict. The import asks about any other
     /// unread column or sheet.
     pub ignored: Vec<String>,
-    /// Whether all columns and sheets that the other options leave unread are declared to change no verdict.
+    /// Whether all columns and sheets that are left over are declared to change no verdict.
     pub ignores_rest: bool,
+    /// The code that an import of a list has shown with its proposals. If the reading still has this code, its proposals
+    /// become choices, and what it leaves over is ignored.
+    pub confirm: Option<String>,
     /// The other arguments of the command line, such as `-o` and its file. A suggested command repeats them.
     pub other_arguments: Vec<String>,
     /// How many of the first [`Self::columns`] were stored by an earlier import. It is not an error if the table no
@@ -82,11 +86,15 @@ pub struct Imported {
     pub warnings: Vec<String>,
     /// How each table was understood, as lines for people: which column was taken for what, and which was ignored.
     pub notes: Vec<String>,
-    /// The question on the unread columns and sheets of a list, with sample cells, as lines for people.
+    /// The question on the proposed, asked and left-over columns and sheets of a list, with sample cells, as lines for
+    /// people.
     pub unread: Vec<String>,
     /// The names of the unread columns and sheets that are not asked about, because of [`Options::ignored`] or
     /// [`Options::ignores_rest`].
     pub ignored: Vec<String>,
+    /// The options of a list, with all that they have confirmed or ignored as choices.
+    #[doc(hidden)]
+    pub options: Options,
     /// How many resources were read.
     pub imported: usize,
     /// How many resources have no bearing on availability.
@@ -192,7 +200,7 @@ pub fn import(files: &[(&str, &[u8])]) -> Result<Imported, Error> {
 /// Imports files as [`import`] does, with options.
 pub fn import_with(files: &[(&str, &[u8])], options: &Options) -> Result<Imported, Error> {
     attempt(files, options, &hints::COMMAND).map_err(|refused| {
-        let Refused { mut error, remedy } = *refused;
+        let Refused { mut error, remedy, .. } = *refused;
         if let (Error::Table { mistakes }, Some(options)) = (&mut error, remedy) {
             let line = command(files.iter().map(|(name, _)| *name), &options);
             mistakes.push(format!("if these options are right, run: {line}"));
@@ -203,7 +211,11 @@ pub fn import_with(files: &[(&str, &[u8])], options: &Options) -> Result<Importe
 
 /// Imports files as [`import_with`] does, with messages that name the controls of the import screen.
 pub fn import_in_page(files: &[(&str, &[u8])], options: &Options) -> Result<Imported, Box<Refused>> {
-    attempt(files, options, &hints::PAGE)
+    attempt(files, options, &hints::PAGE).map_err(|mut refused| {
+        let succeeds = |options: &Options| attempt(files, options, &hints::PAGE).is_ok();
+        refused.still_valid = stale::without_stale_choices(options, &succeeds);
+        refused
+    })
 }
 
 /// An error of an import, with options that have been found to avoid it.
@@ -212,11 +224,13 @@ pub struct Refused {
     pub error: Error,
     /// The options with which the import succeeds, or `None` if none were found.
     pub remedy: Option<Options>,
+    /// In the page, the options without those that name what the list no longer has, if the import succeeds with them.
+    pub still_valid: Option<Options>,
 }
 
 /// Imports the files. If that fails, it looks for options with which it would succeed.
 fn attempt(files: &[(&str, &[u8])], options: &Options, hints: &Hints) -> Result<Imported, Box<Refused>> {
-    let without_remedy = |error| Box::new(Refused { error, remedy: None });
+    let without_remedy = |error| Box::new(Refused { error, remedy: None, still_valid: None });
     if files.iter().map(|(_, bytes)| bytes.len()).sum::<usize>() > MAX_BYTES {
         return Err(without_remedy(Error::TooLarge));
     }
@@ -235,7 +249,7 @@ fn attempt(files: &[(&str, &[u8])], options: &Options, hints: &Hints) -> Result<
                 mistakes.extend(encoding_warnings);
             }
             let remedy = working_options(&inputs, options.clone(), hints, remedies);
-            Err(Box::new(Refused { error, remedy }))
+            Err(Box::new(Refused { error, remedy, still_valid: None }))
         }
     }
 }
@@ -301,14 +315,15 @@ fn convert(inputs: &[Document], options: &Options, hints: &Hints) -> Result<Impo
     for input in inputs {
         match documents(input.name, &input.text) {
             Ok(_) if input.is_workbook() => {
-                tables.extend(search.read(input, &mut topology.warnings).map_err(table_error)?)
+                let found = search.read(input, &tables, &mut topology.warnings).map_err(table_error)?;
+                tables.extend(found);
             }
             Ok(_) if input.text.trim().is_empty() => topology.warn("these files are empty", input.name),
             Ok(documents) => {
                 parsed.extend(documents.into_iter().map(|document| NamedDocument { file: input.name, document }))
             }
             Err(error) => {
-                let found = search.read(input, &mut topology.warnings).map_err(table_error)?;
+                let found = search.read(input, &tables, &mut topology.warnings).map_err(table_error)?;
                 if found.is_empty() {
                     return Err(error.into());
                 }
@@ -327,7 +342,10 @@ fn convert(inputs: &[Document], options: &Options, hints: &Hints) -> Result<Impo
         }
     }
     if parsed.is_empty() && !tables.is_empty() {
-        return sheets::import(&mut tables, &choices, bandwidth, topology.warnings).map_err(table_error);
+        return match sheets::import(&mut tables, &choices, bandwidth, topology.warnings).map_err(table_error)? {
+            Outcome::Imported(imported) => Ok(*imported),
+            Outcome::Confirmed(options) => convert(inputs, &options, hints),
+        };
     }
     refuse_list_options(options)?;
     if let Some(name) = kubernetes::second_cluster(&parsed) {
@@ -362,6 +380,8 @@ fn refuse_list_options(options: &Options) -> Result<(), Refusal> {
         "a site to lose"
     } else if !options.values.is_empty() {
         "the meaning of a value"
+    } else if options.confirm.is_some() {
+        "the code of a reading"
     } else {
         return Ok(());
     };

@@ -1,13 +1,12 @@
 //! Says how each table was understood: which column was taken for what, and which was ignored.
 
 use super::columns::Choices;
-use super::evidence;
 use super::remarks::{is_none, is_unknown};
-use super::roles::{Heading, Role, factor};
+use super::roles::Role;
 use super::sheet::Sheet;
 use super::tiers;
 use super::vocabulary::cells::Direction;
-use super::vocabulary::headers::RECEIVERS;
+use super::vocabulary::headers::{RECEIVERS, factor};
 use super::vocabulary::names::NameWord;
 use crate::cells::headings::{duration_format, words};
 use crate::cells::units::{UNITS, size_unit};
@@ -23,19 +22,10 @@ pub(in crate::import) fn describe(sheets: &[Sheet], choices: &Choices, warnings:
         lines.push(title(sheet));
         lines.extend(sheet.tier.map(|tier| format!("  its title: tier {tier}")));
         for (column, name) in sheet.header.iter().enumerate() {
-            if let Some(role) = sheet.columns.role_of(column) {
-                let meanings =
-                    sheet.columns.roles_of(column).map(|role| meaning(sheet, role, column, choices, warnings));
-                lines.push(format!("  {}: {}", quote(name), Vec::from_iter(meanings).join("; ")));
-                if let Some(heading) = Heading::read(name)
-                    && !choices.has(role)
-                    && !heading.unknown.is_empty()
-                    && (role != Role::Tier || tiers::top_score(name).is_none())
-                    && (role != Role::TestRecovery || evidence::clock(name, choices).is_none())
-                {
-                    let subject = format!("{} in {}", quote(&heading.unknown.join(" ")), quote(name));
-                    warnings.add("these words of headers are not known, and may change what a column means", &subject);
-                }
+            if sheet.columns.is_read(column) {
+                let meanings = sheet.columns.roles_of(column).map(|role| meaning(sheet, role, column, warnings));
+                let mark = if sheet.columns.is_proposed(column) { " (proposed)" } else { "" };
+                lines.push(format!("  {}: {}{mark}", quote(name), Vec::from_iter(meanings).join("; ")));
             }
         }
         let mut ignored = Vec::new();
@@ -67,7 +57,7 @@ fn title(sheet: &Sheet) -> String {
     format!("Read {} of {kind} {start} {}{title}:", plural(sheet.rows.len(), "row"), sheet.file.locate(sheet.at))
 }
 
-fn meaning(sheet: &Sheet, role: Role, column: usize, choices: &Choices, warnings: &mut Warnings) -> String {
+fn meaning(sheet: &Sheet, role: Role, column: usize, warnings: &mut Warnings) -> String {
     let name = &sheet.header[column];
     let word = match role {
         Role::Name if !sheet.is_list() => Role::Caller.word(),
@@ -98,8 +88,9 @@ fn meaning(sheet: &Sheet, role: Role, column: usize, choices: &Choices, warnings
         Role::Name | Role::Protection | Role::Caller | Role::Callee | Role::Relation => None,
         _ => None,
     };
-    let estimate = evidence::is_estimate(role, name, choices).then(|| "as an estimate and no test".into());
-    Vec::from_iter([word.to_owned()].into_iter().chain(estimate).chain(detail)).join(", ")
+    let variant = if role.is_of_test() { "as an estimate and no test" } else { "or the lag of a replica" };
+    let variant = sheet.columns.has_variant(role).then(|| variant.into());
+    Vec::from_iter([word.to_owned()].into_iter().chain(variant).chain(detail)).join(", ")
 }
 
 fn warn_of_equal_tiers(sheet: &Sheet, warnings: &mut Warnings) {

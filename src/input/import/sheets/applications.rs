@@ -14,7 +14,7 @@ use super::remarks::{
     is_denial, is_none, is_not_applicable, is_plainly_stateless, is_stateless, is_unknown, is_wholly_stateless,
     without_note,
 };
-use super::roles::{ROLES, Role, is_measured};
+use super::roles::{ROLES, Role, stems};
 use super::sheet::Sheet;
 use super::sites::{self, Geography};
 use super::suspects::Suspect;
@@ -22,6 +22,7 @@ use super::teams;
 use super::tier_targets;
 use super::tiers;
 use super::values::{Cell, Doubt, Reading};
+use super::vocabulary::stems::Stem;
 use crate::cells::headings::words;
 use crate::import::warnings::{Warnings, label};
 use crate::tabular::cell;
@@ -57,6 +58,10 @@ pub(super) fn read(
     for one in &mut applications {
         one.team = one.team.take().map(|team| teams.entry(key(&team)).or_insert(team).clone());
         let survives = one.is_hosted();
+        // No DR site would bring back data that has no copy.
+        if one.protection == Some(Protection::None) && !one.sites.has_recovery_site {
+            one.suspects.retain(|suspect| suspect.role != Role::RecoverySite);
+        }
         one.suspects.retain(|suspect| !(choices.settle(suspect) || survives && suspect.role.is_of_recovery()));
     }
     applications
@@ -171,7 +176,7 @@ impl<'r> RowReader<'r> {
             let role = self.role_of_protection();
             let (sheet, row) = self.source(role);
             let problem = "is taken for running servers in both sites, which fail over by themselves";
-            self.suspects.push(sheet.suspect(row, role, problem).favorable());
+            self.suspects.push(sheet.suspect(row, role, problem).favorable().proposed());
         }
         application.is_synchronous =
             is_replicated && copies.is_synchronous && application.lag.is_none_or(|lag| lag.0 == 0.0);
@@ -182,7 +187,8 @@ impl<'r> RowReader<'r> {
         self.recognize_stateless(&mut application);
         self.separate_failover(&mut application);
         let (sheet, row) = self.source(Role::Recovery);
-        let is_stated_as_measured = sheet.cell(row, Role::Recovery).is_some_and(|cell| is_measured(cell.heading));
+        let is_stated_as_measured =
+            sheet.cell(row, Role::Recovery).is_some_and(|cell| stems(cell.heading).has(Stem::Test));
         application.is_work_measured = is_stated_as_measured && application.restore_work().is_some();
         application
     }
@@ -207,7 +213,8 @@ impl<'r> RowReader<'r> {
     }
 
     fn is_estimate(&self, role: Role) -> bool {
-        evidence::is_estimate(role, self.header(role), self.choices)
+        let (sheet, _) = self.source(role);
+        sheet.columns.has_variant(role)
     }
 
     /// Empty without such a column.
@@ -269,6 +276,15 @@ impl<'r> RowReader<'r> {
             (copies.replica, others.replica) = (Statement::Absent, Statement::Unstated);
         }
         let lag = self.value(Role::Lag, Cell::duration).flatten().map_or(Statement::Unstated, Statement::every);
+        // The protection of a row decides what its one frequency means.
+        let is_only_replicated = copies.replica.is_present() && !copies.has_backups() && lag == Statement::Unstated;
+        let (of_intervals, _) = self.source(Role::BackupInterval);
+        if is_only_replicated
+            && of_intervals.columns.has_variant(Role::BackupInterval)
+            && others.is_only(Method::Backups)
+        {
+            others = Copies::only(Some(Method::Replica), others.backups);
+        }
         let agrees = [copies.add(others), copies.replica.add(lag)] == [true; 2];
         if !agrees {
             self.doubt_contradiction(&[Role::Protection, Role::BackupInterval, Role::Lag]);

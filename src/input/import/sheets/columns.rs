@@ -1,6 +1,6 @@
-//! Finds the role of each column, by its name or by `--column`.
+//! Holds the choices of the user and the roles of the columns, and tells by those roles whether a row is a header.
 
-use super::roles::{Heading, ROLES, Role, has_topic, target_pair};
+use super::roles::{Fit, Heading, ROLES, Role, has_topic, target_pair};
 use super::suspects::Suspect;
 use super::values::Cell;
 use super::vocabulary::headers::{TEAM_SIZES, Topic};
@@ -37,7 +37,7 @@ impl<'o> Choices<'o> {
             choices.names.push((role("--column", word, |_| true)?, name));
         }
         for (word, text, meaning) in &options.values {
-            choices.values.push((role("--value", word, |role| role != Role::Ignored)?, text, meaning));
+            choices.values.push((role("--value", word, |role| role != Role::Ignored)?.base(), text, meaning));
         }
         Ok(choices)
     }
@@ -53,9 +53,17 @@ impl<'o> Choices<'o> {
         chosen.map(|(.., meaning)| *meaning)
     }
 
-    /// Whether the user has ignored a column, or chosen otherwise for the role of its header.
+    /// Whether the user has ignored a column, or has left the role of its header without one.
     pub(super) fn declines(&self, header: &[String], column: usize) -> bool {
-        self.ignores(header, column) || Heading::read(&header[column]).is_some_and(|heading| self.has(heading.role))
+        let name = &header[column];
+        self.ignores(header, column)
+            || self.options.ignored.contains(&label(name))
+            || Heading::read(name).is_some_and(|heading| self.names.contains(&(heading.role, "")))
+    }
+
+    /// Whether the user has named a column for any role.
+    pub(super) fn chooses(&self, header: &[String], column: usize) -> bool {
+        self.names.iter().any(|(_, name)| named(header, name).contains(&column))
     }
 
     pub(super) fn ignores(&self, header: &[String], column: usize) -> bool {
@@ -75,11 +83,15 @@ impl<'o> Choices<'o> {
         self.names.iter().any(|(chosen, _)| *chosen == role)
     }
 
-    /// The columns of each role: those that the user has named, or else those with its best usual name.
+    /// The columns of the roles by which a table is found: those that the user has named, or else those whose headers fit
+    /// best. `reading` decides again with the cells.
     pub(super) fn roles(&self, header: &[String]) -> Vec<(Role, usize)> {
         let mut usual: Vec<_> = header.iter().map(|name| Heading::read(name)).collect();
         for column in self.names.iter().flat_map(|(_, name)| named(header, name)) {
             usual[column] = None;
+        }
+        for (name, heading) in header.iter().zip(&mut usual) {
+            heading.take_if(|heading| heading.fit != Fit::Known && self.options.ignored.contains(&label(name)));
         }
         let mut roles = Vec::new();
         for &(role, ..) in ROLES.iter().filter(|(role, ..)| !role.is_supplement()) {
@@ -87,11 +99,16 @@ impl<'o> Choices<'o> {
             if columns.is_empty() && !self.names.contains(&(role, "")) {
                 let is_in_pair = |column: usize| role.is_target() && target_pair(&header[column]).is_some();
                 let rank = |column: usize| {
-                    usual[column].as_ref().filter(|one| one.role == role || is_in_pair(column)).map(|one| one.rank)
+                    usual[column]
+                        .as_ref()
+                        .filter(|one| one.role == role || is_in_pair(column))
+                        .map(|one| one.precedence())
                 };
                 let best = (0..header.len()).filter_map(rank).min();
                 let is_used = |at: &usize| rank(*at).is_some_and(|rank| role.is_dependency() || Some(rank) == best);
-                columns.extend((0..header.len()).filter(is_used));
+                // Only known twins are a question.
+                let is_single = !role.is_dependency() && best.is_some_and(|(fit, _)| fit != Fit::Known);
+                columns.extend((0..header.len()).filter(is_used).take(if is_single { 1 } else { usize::MAX }));
             }
             roles.extend(columns.into_iter().map(|column| (role, column)));
         }
@@ -127,8 +144,13 @@ pub(super) fn is_twin(header: &[String], column: usize) -> bool {
 /// Whether a name with a role, such as `RTO`, occurs twice.
 pub(super) fn has_usual_twins(header: &[String]) -> bool {
     (0..header.len()).any(|column| {
-        is_twin(header, column) && Heading::read(&header[column]).is_some_and(|one| !one.role.is_supplement())
+        is_twin(header, column) && Heading::known(&header[column]).is_some_and(|one| !one.role.is_supplement())
     })
+}
+
+/// The first column whose header is that of IDs.
+pub(super) fn id_column(header: &[String]) -> Option<usize> {
+    header.iter().position(|name| Heading::read(name).is_some_and(|heading| heading.role == Role::Id))
 }
 
 /// What `--column` calls a column: its name, or its position if another has the same.
@@ -142,9 +164,16 @@ pub(super) fn option_name(header: &[String], column: usize) -> String {
 }
 
 /// The columns that are read. In a table of dependencies, the caller is `Name` and the callee `Needs`.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(super) struct Columns {
+    /// Each role is its own base.
     roles: Vec<(Role, usize)>,
+    /// The roles that differ from their base.
+    variants: Vec<(Role, usize)>,
+    /// The columns whose roles the user has yet to confirm.
+    pub proposed: Vec<usize>,
+    /// The columns of times that only the user can give a role. One may stand in for a missing target.
+    pub asked: Vec<usize>,
     /// Whether each row defines an application, rather than a dependency.
     pub is_list: bool,
 }
@@ -152,11 +181,11 @@ pub(super) struct Columns {
 impl Columns {
     /// None if the row is no header. Names and dependencies alone are a list only in the only input.
     pub fn find(header: &[String], choices: &Choices, is_only_input: bool) -> Option<Self> {
-        let mut found = Self { roles: choices.roles(header), is_list: true };
+        let mut found = Self::of_list(choices.roles(header));
         let is_chosen = |role| !choices.columns(role, header).is_empty();
         let has_details = found.roles().any(|role| is_detail(role) || is_only_input && role.is_dependency());
         // In `App ID,Depends on ID`, the ID names the application.
-        let id = header.iter().position(|name| Heading::read(name).is_some_and(|heading| heading.role == Role::Id));
+        let id = id_column(header);
         if let Some(id) = id
             && found.roles().all(|role| role.is_dependency() || role == Role::Relation)
             && (!is_only_input || header.len() <= 3)
@@ -194,12 +223,12 @@ impl Columns {
         if callee != Role::NeededBy && (is_chosen(Role::Relation) || !is_chosen(caller) && !is_chosen(callee)) {
             roles.extend(found.all(Role::Relation).map(|column| (Role::Relation, column)));
         }
-        Some(Self { roles, is_list: false })
+        Some(Self::of_lookup(roles))
     }
 
     /// Those of a list that has a target, but no column that is known to hold the names.
     pub fn without_names(header: &[String], choices: &Choices) -> Option<Self> {
-        let mut found = Self { roles: choices.roles(header), is_list: true };
+        let mut found = Self::of_list(choices.roles(header));
         if choices.has(Role::Name) || found.first(Role::Name).is_some() || !found.roles().any(Role::is_target) {
             return None;
         }
@@ -207,9 +236,18 @@ impl Columns {
         Some(found)
     }
 
-    /// Those of a table of tiers or of teams, which has no names.
+    /// Those of a table that defines no applications.
     pub fn of_lookup(roles: Vec<(Role, usize)>) -> Self {
-        Self { roles, is_list: false }
+        Self { roles, ..Self::default() }
+    }
+
+    fn of_list(roles: Vec<(Role, usize)>) -> Self {
+        Self { roles, is_list: true, ..Self::default() }
+    }
+
+    /// Those of a list of which only the names are known so far.
+    pub fn of_names(column: usize) -> Self {
+        Self::of_list(vec![(Role::Name, column)])
     }
 
     /// Those of a table with a row for each team. None if the header is that of another table.
@@ -218,7 +256,7 @@ impl Columns {
             let chosen = choices.columns(role, header).first().copied();
             chosen.or_else(|| header.iter().position(|name| fits(name)))
         };
-        let has_role = |name: &str, role| Heading::read(name).is_some_and(|heading| heading.role == role);
+        let has_role = |name: &str, role| Heading::known(name).is_some_and(|heading| heading.role == role);
         let team = find(Role::Team, &|name| has_role(name, Role::Team))?;
         // Only beside a team do such words as `People` mean its size.
         let is_size = |name: &str| has_role(name, Role::TeamSize) || TEAM_SIZES.has(&headings::words(name).concat());
@@ -228,7 +266,29 @@ impl Columns {
     }
 
     pub fn add(&mut self, role: Role, column: usize) {
-        self.roles.push((role, column));
+        self.roles.push((role.base(), column));
+        if role != role.base() {
+            self.variants.push((role, column));
+        }
+    }
+
+    pub fn keep_only_names(&mut self) {
+        self.roles.retain(|(role, _)| *role == Role::Name);
+    }
+
+    /// The role of a column as `--column` states it.
+    pub fn stated_role(&self, column: usize) -> Option<Role> {
+        let base = self.role_of(column)?;
+        Some(self.variants.iter().find(|(_, other)| *other == column).map_or(base, |(role, _)| *role))
+    }
+
+    /// Whether the column of a role has a variant of it: an estimate in place of a test, or a copy interval.
+    pub fn has_variant(&self, role: Role) -> bool {
+        self.variants.iter().any(|(variant, _)| variant.base() == role)
+    }
+
+    pub fn is_proposed(&self, column: usize) -> bool {
+        self.proposed.contains(&column) && self.is_read(column)
     }
 
     pub fn score(&self) -> Score {
@@ -304,7 +364,7 @@ impl Columns {
 
 /// Columns for the roles that a list lacks, judged by its first row: a name, and a target if there is no other detail.
 pub(super) fn guess_missing(header: &[String], row: &[String], choices: &Choices) -> Vec<(Role, usize)> {
-    let found = Columns { roles: choices.roles(header), is_list: true };
+    let found = Columns::of_list(choices.roles(header));
     let is_free = |column: &usize| !header[*column].is_empty() && !found.role_of(*column).is_some_and(is_detail);
     let is_time = |column: &usize| is_time(row[*column].trim(), &header[*column]);
     let free = || (0..header.len().min(row.len())).filter(is_free);

@@ -1,48 +1,30 @@
 //! Reads what it can of a column that describes protections in free text, and doubts the cells that it cannot read.
 
-use super::clauses::Method;
 use super::columns::Choices;
 use super::names::key;
 use super::phrases::{Phrase, has_capital_m, longest};
-use super::protections::{Copies, subject};
+use super::protections::{Meaning, proposal};
 use super::roles::Role;
 use super::sheet::Sheet;
-use super::vocabulary::headers::DESCRIPTIONS;
-use crate::cells::headings::words;
-use crate::tabular::cell;
 use hadr_core::spelling::folded;
 use std::collections::{HashMap, HashSet};
 
-/// Gives a list without a column of protections the only one that describes them. One that is only about backups can
-/// stand in for their frequency.
-pub(super) fn find_columns(sheet: &mut Sheet, choices: &Choices) {
-    let mut describing = Vec::new();
-    for (column, heading) in sheet.header.iter().enumerate() {
-        let is_taken = sheet.columns.is_read(column) || choices.declines(&sheet.header, column);
-        if is_taken || !DESCRIPTIONS.has(&words(heading).concat()) {
+/// Replaces each protection that is not wholly understood with the meaning that its stems propose, as a question.
+pub(super) fn propose_meanings(sheet: &mut Sheet, choices: &Choices) {
+    let role = Role::Protection;
+    let Some(column) = sheet.columns.first(role) else { return };
+    for position in 0..sheet.rows.len() {
+        let row = &sheet.rows[position];
+        let Some(mut cell) = sheet.cell(row, role) else { continue };
+        if choices.meaning(role, row.written(column)).is_some() || cell.protection().is_ok() && cell.doubts.is_empty() {
             continue;
         }
-        if sheet.rows.iter().any(|row| Copies::read(cell(&row.cells, column), subject(heading)).is_some()) {
-            describing.push(column);
-        }
-    }
-    let has_protections = sheet.columns.first(Role::Protection).is_some();
-    let of_backups = describing.iter().position(|column| subject(&sheet.header[*column]) == Some(Method::Backups));
-    let has_intervals = sheet.columns.first(Role::BackupInterval).is_some() || choices.has(Role::BackupInterval);
-    if let Some(position) = of_backups
-        && (has_protections || describing.len() > 1)
-    {
-        let column = describing.remove(position);
-        if !has_intervals {
-            sheet.columns.add(Role::BackupInterval, column);
-            sheet.has_descriptions = true;
-        }
-    }
-    if let [column] = describing[..]
-        && !has_protections
-    {
-        sheet.columns.add(Role::Protection, column);
-        sheet.has_descriptions = true;
+        let Some(Meaning { text, is_denial }) = proposal(cell.text) else { continue };
+        let mut suspect = sheet.suspect(row, role, &format!("is taken for `{text}`"));
+        // What a denial denies is too easily misread for the one step to confirm it.
+        (suspect.meaning, suspect.is_proposed) = (Some(text), !is_denial);
+        sheet.rows[position].set(column, text);
+        sheet.rows[position].suspects.push(suspect);
     }
 }
 
@@ -57,14 +39,13 @@ pub(super) fn clear_unclear(sheets: &mut [Sheet]) {
         }
         for sheet in sheets.iter_mut() {
             let Some(column) = sheet.columns.first(role) else { continue };
-            let is_described = sheet.has_descriptions
-                && (role == Role::Protection || DESCRIPTIONS.has(&words(&sheet.header[column]).concat()));
+            let is_described = sheet.has_descriptions && role == Role::Protection;
             for position in 0..sheet.rows.len() {
                 let row = &sheet.rows[position];
                 let text = sheet.text(row, role);
                 let is_unclear = match sheet.cell(row, role) {
                     Some(mut cell) if role == Role::Protection => cell.protection().is_err(),
-                    Some(mut cell) => cell.schedule().is_err() && (is_described || !is_faulty_time(text)),
+                    Some(mut cell) => cell.schedule().is_err() && !is_faulty_time(text),
                     None => false,
                 };
                 let is_disputed = is_described && texts[&key(sheet.text(row, Role::Name))].len() > 1;

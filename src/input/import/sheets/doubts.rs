@@ -5,11 +5,10 @@
 //!
 //! `TBD` is a doubt as a dependency, a data size or a protection with a lag; elsewhere it counts as empty.
 
-use super::columns::Choices;
 use super::dependencies;
 use super::names::key;
 use super::remarks::{has_mark, is_stateless, is_unknown, is_wholly_stateless, note, without_note};
-use super::roles::{Heading, Role};
+use super::roles::Role;
 use super::sheet::{Row, Sheet};
 use super::sites;
 use super::suspects::Suspect;
@@ -20,31 +19,18 @@ use hadr_core::phrase::quote;
 use std::collections::HashSet;
 
 /// Gives each row its suspects.
-pub(super) fn check_cells(sheets: &mut [Sheet], choices: &Choices, warnings: &mut Warnings) {
+pub(super) fn check_cells(sheets: &mut [Sheet], warnings: &mut Warnings) {
     let mut names = HashSet::new();
     for sheet in sheets.iter().filter(|sheet| sheet.is_list()) {
         names.extend(sheet.rows.iter().map(|row| key(sheet.text(row, Role::Name))));
     }
     for sheet in sheets {
-        let of_header = header_suspects(sheet, choices);
+        let of_header = sheet.questions.clone();
         for position in 0..sheet.rows.len() {
             let suspects = suspects(sheet, &sheet.rows[position], &names, warnings);
             sheet.rows[position].suspects.extend(suspects.into_iter().chain(of_header.iter().cloned()));
         }
     }
-}
-
-/// The remark of `Recovery (best case)` is on every time below it. Whoever chooses a column has read its header.
-fn header_suspects(sheet: &Sheet, choices: &Choices) -> Vec<Suspect> {
-    let mut suspects = sheet.questions.clone();
-    for role in [Role::Recovery, Role::Lag, Role::BackupInterval].into_iter().filter(|role| !choices.has(*role)) {
-        let Some(header) = sheet.columns.first(role).map(|column| &sheet.header[column]) else { continue };
-        if Heading::read(header).is_some_and(|heading| !heading.unknown.is_empty()) {
-            let doubt = format!("the remark in the header {} is not read", quote(header));
-            suspects.push(Suspect::new(role, header, doubt).read_as("a header whose remark changes nothing"));
-        }
-    }
-    suspects
 }
 
 fn suspects(sheet: &Sheet, row: &Row, names: &HashSet<String>, warnings: &mut Warnings) -> Vec<Suspect> {

@@ -7,7 +7,7 @@ use super::application::Application;
 use super::columns::Choices;
 use super::guesses::GUESSED_DELAY;
 use super::protections::Protection;
-use super::roles::{Fit, Heading, Role};
+use super::roles::Role;
 use super::suspects::Suspect;
 use super::vocabulary::cells::{TEST_RESULTS, TestResult};
 use crate::cells::headings::words;
@@ -34,11 +34,6 @@ pub(super) fn clock(header: &str, choices: &Choices) -> Option<Clock> {
     } else {
         (meaning.is_some() || words.contains(CLOCKS[0])).then_some(Clock::Work)
     }
-}
-
-/// Whether the times of a role are estimates. Whoever chooses the column of a test has said that they are measured.
-pub(super) fn is_estimate(role: Role, header: &str, choices: &Choices) -> bool {
-    role.is_of_test() && !choices.has(role) && Heading::read(header).is_some_and(|one| one.rank.0 == Fit::Estimated)
 }
 
 /// The cells of the last test.
@@ -82,7 +77,7 @@ impl Test<'_> {
             set_work(one, time.value);
             if self.clock.is_none() {
                 let problem = "is taken for only the work, and not the time from the disaster";
-                one.suspects.push(time.suspect(Role::TestRecovery, problem).read_as(CLOCKS[0]));
+                one.suspects.push(time.suspect(Role::TestRecovery, problem).read_as(CLOCKS[0]).proposed());
             }
         }
         if let Some(loss) = self.data_loss

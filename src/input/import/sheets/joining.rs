@@ -113,11 +113,13 @@ pub(super) fn rows_by_application<'s>(sheets: &'s [Sheet<'s>], warnings: &mut Wa
                 continue;
             };
             if earlier.iter().any(|(other, _)| std::ptr::eq(*other, sheet)) {
-                if !row.has_sums {
+                if !row.has_sums && !sheet.is_joined {
                     warnings.add("these have several rows with the same values, which were joined", name);
                 }
             } else {
-                warnings.add("these are in several tables, whose columns were joined by name", name);
+                if !sheet.is_joined {
+                    warnings.add("these are in several tables, whose columns were joined by name", name);
+                }
                 earlier.push((sheet, row));
             }
         }

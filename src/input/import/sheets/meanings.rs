@@ -32,6 +32,10 @@ pub(super) struct Value {
     meanings: BTreeSet<String>,
     /// Why it is a question, if it is one.
     pub problem: Option<String>,
+    /// The meaning that confirms it, unless that is its own text.
+    pub answer: Option<&'static str>,
+    /// The meaning that the confirmation of the reading gives it. None if that leaves it open.
+    pub proposal: Option<String>,
     /// Whether it names a primary site, other than that of a provider.
     pub can_be_lost: bool,
 }
@@ -39,14 +43,23 @@ pub(super) struct Value {
 impl Value {
     fn new(role: Role, text: &str) -> Self {
         let meanings = BTreeSet::new();
-        Self { role, text: text.into(), count: 0, meanings, problem: None, can_be_lost: false }
+        Self {
+            role,
+            text: text.into(),
+            count: 0,
+            meanings,
+            problem: None,
+            answer: None,
+            proposal: None,
+            can_be_lost: false,
+        }
     }
 
     pub fn meaning(&self) -> String {
         Vec::from_iter(self.meanings.iter().map(String::as_str)).join(", or ")
     }
 
-    fn quoted(&self) -> String {
+    pub fn quoted(&self) -> String {
         if self.text.is_empty() { "an empty cell".into() } else { quote(&self.text) }
     }
 }
@@ -209,6 +222,10 @@ fn add_questions(values: &mut BTreeMap<(Role, String), Value>, applications: &[A
             let identity = (*role, folded(text));
             rows.entry(identity.clone()).or_default().insert(&one.name);
             let value = values.entry(identity).or_insert_with(|| Value::new(*role, text));
+            value.answer = value.answer.or(suspect.meaning);
+            // Any answer settles all doubts about a value, so all must be proposals.
+            let is_proposed = suspect.is_proposed && (value.problem.is_none() || value.proposal.is_some());
+            value.proposal = is_proposed.then(|| value.answer.unwrap_or(text).into());
             value.problem.get_or_insert_with(|| suspect.doubt.clone());
             if let Some(reading) = &suspect.reading {
                 value.meanings = BTreeSet::from([reading.clone()]);
@@ -239,7 +256,7 @@ pub(super) fn describe(values: &[Value], hints: &Hints, warnings: &mut Warnings)
             let count = if value.count > 0 { format!(" ({})", value.count) } else { String::new() };
             lines.push(format!("  {}{count}: {}{mark}", value.quoted(), value.meaning()));
             if let Some(problem) = &value.problem {
-                let option = shell_option("--value", &confirmation(value.role, &value.text));
+                let option = shell_option("--value", &confirmation(value.role, &value.text, value.answer));
                 lines.push(format!("    {problem}{}", hints.answer.replace("{}", &option)));
             }
         }

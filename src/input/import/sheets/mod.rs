@@ -5,19 +5,22 @@
 //! | `vocabulary` | the words that are understood, as data |
 //! | `search` | finds the tables to read in a file |
 //! | `joining` | decides which tables form one list, and which of their rows one application |
-//! | `roles`, `columns` | read one header, and find the role of each column |
+//! | `related`, `last_tests` | join a table that has the names of the list, and keep the latest test |
+//! | `roles`, `columns` | say which roles a header may have, and which row is a header |
+//! | `reading` | gives each column its role, as known, proposed or asked |
+//! | `proposal` | shows what is proposed, and confirms it in one step |
 //! | `sheet` | reads the rows of a table |
 //! | `tier_tables`, `tier_targets` | find the tables of tiers, and the row that gives an application its target |
 //! | `teams` | names the teams, and finds their sizes |
 //! | `tidy`, `titles` | leave out totals, columns of free text, section headings and footnotes |
 //! | `servers`, `descriptions` | add the sizes of servers, and keep what is clear of protections in free text |
-//! | `supplements`, `sites` | find the columns of sites and failover times, and tell what lies in an application's own site |
+//! | `supplements`, `sites` | check the columns of sites, tests and failover times, and tell what lies in an application's own site |
 //! | `appearance` | warns of cells that are hidden, struck through or not calculated |
 //! | `values`, `times`, `tiers`, `target_pairs`, `money`, `remarks` | read one cell |
 //! | `phrases`, `clauses`, `protections` | read the description of a protection |
 //! | `suspects`, `questions` | hold the question on one cell, and write all of them as `doubts` |
 //! | `doubts` | puts the verdicts in doubt that rest on a cell which is not understood whole |
-//! | `unread` | lists what was not read, and asks one question about it |
+//! | `unread` | lists what is left over, and asks one question about it |
 //! | `meanings` | lists the distinct values of a role, and applies the meanings that the user sets |
 //! | `evidence` | lets the last test replace a guess, or contradict the list |
 //! | `application`, `applications` | hold one application, and turn rows into them |
@@ -41,6 +44,7 @@ mod doubts;
 mod evidence;
 mod guesses;
 mod joining;
+mod last_tests;
 mod meanings;
 mod mistakes;
 mod money;
@@ -49,8 +53,11 @@ mod objectives;
 mod order;
 mod phrases;
 mod places;
+mod proposal;
 mod protections;
 mod questions;
+mod reading;
+mod related;
 mod remarks;
 mod review;
 mod roles;
@@ -76,18 +83,25 @@ mod values;
 mod vocabulary;
 mod write;
 
-use super::Imported;
 use super::warnings::Warnings;
+use super::{Imported, Options};
 pub(super) use account::describe;
 pub(super) use appearance::check_appearance;
 pub(super) use columns::Choices;
 pub(super) use dependencies::connect_services;
 pub(super) use mistakes::{Mistakes, Remedy};
+use proposal::Proposal;
 pub(super) use search::{Search, forget_gone_columns};
 use sheet::Sheet;
 pub(super) use sheet::check_choices;
 pub use survey::{has_list, survey};
 pub use tier_targets::TIER_TARGETS;
+
+pub(super) enum Outcome {
+    Imported(Box<Imported>),
+    /// The options have confirmed the reading. The tables are to be read again with these, which state it.
+    Confirmed(Box<Options>),
+}
 
 /// The scenario for lists of applications, and any tables of their dependencies.
 pub(super) fn import(
@@ -95,7 +109,7 @@ pub(super) fn import(
     choices: &Choices,
     bandwidth: Option<&str>,
     mut warnings: Warnings,
-) -> Result<Imported, Mistakes> {
+) -> Result<Outcome, Mistakes> {
     tidy::tidy(sheets, choices, &mut warnings);
     check_appearance(sheets, &mut warnings);
     let geography = sites::Geography::of(sheets, choices.options.lost_site.as_deref())?;
@@ -113,24 +127,35 @@ pub(super) fn import(
     evidence::share_doubts_in_teams(&mut applications);
     review::add_warnings(&applications, bandwidth, &mut warnings);
     money::check(&applications, &mut warnings);
+    let mut open = unread::Unread::of(sheets, choices, &warnings);
+    let proposal = Proposal::of(sheets, &values, &open, &warnings);
+    if let Some(options) = proposal.confirmed_by(choices.options) {
+        return Ok(Outcome::Confirmed(Box::new(options)));
+    }
+    if proposal.is_open() {
+        // Nothing is red anyway, and a likely miss is one that the step would make red.
+        for suspect in applications.iter_mut().flat_map(|one| &mut one.suspects) {
+            suspect.is_favorable |= suspect.is_proposed;
+        }
+    }
     let order = order::Order::of(&applications, &mut warnings);
     let team_sizes = teams::sizes(sheets, &applications, &mut warnings);
-    let mut open = unread::Unread::of(sheets, choices, &warnings);
     // The scenario keeps the names, so that a new column is a question again.
     let mut options = choices.options.clone();
     if options.ignores_rest {
         options.ignored.extend(open.parts.drain(..).map(|part| part.name));
     }
-    let unread = open.entry(sheets, choices, &warnings);
+    let unread = proposal.add_to(open.entry(sheets, choices, &warnings));
     let tier_targets = tier_targets::entry(sheets, &applications);
     let outline = write::Outline { unread, tier_targets, title: titles::of_list(sheets), lost_site: geography.lost };
-    Ok(Imported {
+    Ok(Outcome::Imported(Box::new(Imported {
         scenario: write::scenario(&applications, &order, &team_sizes, &outline, bandwidth, &options, &warnings),
         warnings: if choices.hints.asks_questions { warnings.lines_without_questions() } else { warnings.lines() },
         notes,
-        unread: open.question(),
-        ignored: options.ignored,
+        unread: if proposal.is_open() { proposal.question(sheets, &values, choices) } else { open.question() },
+        ignored: options.ignored.clone(),
+        options,
         imported: applications.len(),
         ..Imported::default()
-    })
+    })))
 }

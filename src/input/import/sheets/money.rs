@@ -2,8 +2,8 @@
 
 use super::application::Application;
 use super::remarks::without_note;
-use super::roles::factor;
 use super::values::Cell;
+use super::vocabulary::headers::factor;
 use crate::cells::headings::words;
 use crate::cells::numbers::{Evidence, Number};
 use crate::cells::units::Unit;

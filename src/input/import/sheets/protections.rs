@@ -6,6 +6,7 @@ use super::roles::has_topic;
 use super::vocabulary::cells::METHODS;
 use super::vocabulary::headers::Topic;
 use super::vocabulary::protections::Term;
+use super::vocabulary::stems::{Stem, Stems};
 use crate::cells::headings::words;
 use hadr_core::value::Span;
 
@@ -203,6 +204,34 @@ pub(super) fn subject(heading: &str) -> Option<Method> {
         (false, true) if !is_of_recovery => Some(Method::Backups),
         _ => None,
     }
+}
+
+/// What the stems of a protection propose.
+pub(super) struct Meaning {
+    /// As `--value` states it.
+    pub text: &'static str,
+    pub is_denial: bool,
+}
+
+/// Proposes the meaning of a protection such as `Activo-activo`. None unless all its words are about one method.
+pub(super) fn proposal(text: &str) -> Option<Meaning> {
+    use Stem::{Active, Backup, Denial, Duplicate, Filler, Passive, Recovery, Replica};
+    if !text.chars().all(|c| c.is_alphabetic() || " -/".contains(c)) {
+        return None;
+    }
+    let stems = Stems::of(&words(text));
+    let is_denial = stems.has(Denial);
+    let text = if stems.are_among(&[Denial, Backup, Duplicate, Recovery, Filler]) && stems.has_any(&[Backup, Duplicate])
+    {
+        if is_denial { "none" } else { "backup" }
+    } else if stems.are_among(&[Active]) && stems.count(Active) == 2 {
+        "active-active"
+    } else if stems.are_among(&[Active, Passive, Replica, Filler]) && stems.has_any(&[Passive, Replica]) {
+        "replication"
+    } else {
+        return None;
+    };
+    Some(Meaning { text, is_denial })
 }
 
 /// Whether a text only names a method, as `SAN mirror` or `Restore from backup` does.

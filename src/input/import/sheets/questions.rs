@@ -35,7 +35,7 @@ impl<'a> Questions<'a> {
                     text: shown(suspect),
                     names: BTreeSet::new(),
                     about: BTreeSet::new(),
-                    value: confirmation(*role, text),
+                    value: confirmation(*role, text, suspect.meaning),
                 });
                 if !suspect.is_shared {
                     question.names.insert(&*one.name);

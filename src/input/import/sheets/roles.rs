@@ -1,101 +1,132 @@
-//! Reads one header: finds a usual name in it, and lets its other words change or deny that role.
+//! Says which roles one header may have: the one that the table of known headers gives it, or else those that its stems
+//! propose. `reading` chooses among them, with the cells.
 
-use super::vocabulary::headers::{FIGURES, HEADERS, QUALIFIERS, Qualifier, TOPICS, Topic};
+use super::tiers;
+use super::vocabulary::headers::{CLOCK_REMARKS, FACTORS, HEADERS, PAIR_FILLERS, SIZES, TOPICS, Topic};
 pub(super) use super::vocabulary::headers::{ROLES, Role};
+use super::vocabulary::stems::{AFTER_TIMES, BEFORE_TIMES, Stem, Stems};
 use crate::cells::headings::{without_remark, words};
 use crate::cells::units::{Unit, size_unit};
+use crate::tabular::has_digit;
 
-/// What a header says about its column.
+/// A longer text is a sentence, and no header.
+const MOST_WORDS: usize = 7;
+
+/// A role that a header may have.
+#[derive(Clone, Copy)]
 pub(super) struct Heading {
     pub role: Role,
-    /// Of several columns with one role, the one with the lowest rank is read.
-    pub rank: (Fit, usize),
-    /// The words of its remark that were not understood.
-    pub unknown: Vec<String>,
+    pub fit: Fit,
+    /// Of several columns with one role and one fit, that with the lowest rank is read.
+    pub rank: usize,
 }
 
 /// How a header names its role, the most convincing first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Fit {
-    /// `Required RTO`.
-    Demanded,
-    Usual,
-    /// `Business priority`.
-    Qualified,
-    /// `Acceptable data loss`, or `Storage (GB)`.
-    Implied,
-    /// `RTO / RPO`.
-    Shared,
-    /// `Estimated RTO`, which states what is achieved, but no test.
-    Estimated,
-}
-
-#[derive(Clone)]
-struct Word {
-    text: String,
-    qualifier: Option<Qualifier>,
+    Chosen,
+    Known,
+    /// By its stems.
+    Proposed,
+    /// A tolerable downtime, which is an RTO only in a list that has no other.
+    Tolerance,
+    /// By its cells alone.
+    Inferred,
+    /// No word says whether its times are targets, estimates or tests, or two words do.
+    Unclear,
 }
 
 impl Heading {
-    /// None if the header has no usual name, or a word that takes its usual meaning away.
+    /// The likeliest role of a header.
     pub fn read(header: &str) -> Option<Self> {
+        Self::known(header).or_else(|| Self::proposals(header).first().copied())
+    }
+
+    /// The role of a header that the manual promises to read.
+    pub fn known(header: &str) -> Option<Self> {
+        let known = |role, rank| Some(Self { role, fit: Fit::Known, rank });
         if header.is_empty() {
             return None;
         } else if let Some([role, _]) = target_pair(header) {
-            return Some(Self::new(role, Fit::Shared, 0));
+            return known(role, usize::MAX);
         }
         let (main, remark) = header.split_at(without_remark(header).len());
-        let [all, main, remark] = [header, main, remark].map(classified);
-        let of_remark = named(&remark);
-        let role_of_remark = of_remark.as_ref().map(|heading| heading.role);
-        let found = match (named(&main), of_remark) {
-            // As in `Data loss (RPO)`.
-            (None | Some(Self { role: Role::Recovery, .. }), Some(target))
-                if target.role.is_target() && !has(&all, Qualifier::is_fact) =>
-            {
-                Some(target)
-            }
-            (of_main, _) => of_main,
+        let is_explained =
+            !remark.is_empty() && (tiers::top_score(header).is_some() || CLOCK_REMARKS.has(&words(remark).concat()));
+        let mut words = significant_words(if is_explained { main } else { header });
+        words.retain(|word| !FACTORS.has(word));
+        let key = words.concat();
+        if SIZES.has(&key) && size_unit(header).is_some() {
+            return known(Role::DataSize, usize::MAX);
+        }
+        // As in `Dependency 2` or `Depends on ID`.
+        let stem = key.trim_end_matches(char::is_numeric).trim_end_matches("ids").trim_end_matches("id");
+        let numbered = || HEADERS.ranked(stem).filter(|(role, _)| role.is_dependency());
+        let (role, rank) = HEADERS.ranked(&key).or_else(numbered)?;
+        known(role, rank)
+    }
+
+    /// The roles that the stems of a header suggest, the likeliest first.
+    pub fn proposals(header: &str) -> Vec<Self> {
+        // Each cell of the first rows is tried as a header, and so is each line of a file that is no table.
+        let main = without_remark(header);
+        if header.is_empty() || has_digit(main) || main.trim_end_matches([':', ' ']).contains([':', '{', '=']) {
+            return Vec::new();
+        }
+        let main_words = words(main);
+        if main_words.len() > MOST_WORDS || Stems::of(&main_words).has(Stem::Remark) {
+            return Vec::new();
+        }
+        let stems = stems(header);
+        let fitting = |rules: &[(Role, &[Stem])]| {
+            let rules = rules.iter().filter(|(_, needed)| needed.iter().all(|stem| stems.has(*stem)));
+            // What is only planned protects nothing, and `Example systems` are no names.
+            let is_refuted = |role: Role| match role {
+                Role::Name => !stems.are_among(&[Stem::Subject, Stem::Adjective, Stem::Filler]),
+                _ => role.is_of_copies() && stems.has(Stem::Target),
+            };
+            let roles = rules.map(|(role, _)| *role).filter(|role| !is_refuted(*role));
+            Vec::from_iter(roles.map(|role| (role, Fit::Proposed)))
         };
-        let found = usual(&all).or(found).or_else(|| size(header, &main)).or_else(|| target_in_words(&all))?;
-        let named_role = found.role;
-        let mut heading = found.qualified(&all)?;
-        if role_of_remark != Some(named_role) && (named_role, heading.role) != (Role::Needs, Role::NeededBy) {
-            let is_known = |word: &Word| word.qualifier.is_some_and(|qualifier| explains(qualifier, heading.role));
-            heading.unknown = remark.into_iter().filter(|word| !is_known(word)).map(|word| word.text).collect();
-        }
-        Some(heading)
+        let time = Vec::from_iter(role_of_time(&stems));
+        let roles = if stems.has_any(&[Stem::Rto, Stem::Rpo]) {
+            time
+        } else {
+            [fitting(BEFORE_TIMES), time, fitting(AFTER_TIMES)].concat()
+        };
+        roles.into_iter().map(|(role, fit)| Self { role, fit, rank: stems.unknown }).collect()
     }
 
-    fn new(role: Role, fit: Fit, position: usize) -> Self {
-        Self { role, rank: (fit, position), unknown: Vec::new() }
+    pub fn precedence(self) -> (Fit, usize) {
+        (self.fit, self.rank)
     }
+}
 
-    /// Applies the other words of its header.
-    fn qualified(self, words: &[Word]) -> Option<Self> {
-        let texts = Vec::from_iter(words.iter().map(|word| word.text.clone()));
-        let is_reversed = || QUALIFIERS.classify(&texts).contains(&Some(Qualifier::Reversed));
-        let includes = |qualifier| has(words, |other| other == qualifier);
-        let (is_wish, is_fact) = (has(words, Qualifier::is_wish), has(words, Qualifier::is_fact));
-        let (fit, position) = self.rank;
-        match self.role {
-            Role::Rto | Role::Rpo if is_fact => {
-                let role = if self.role == Role::Rto { Role::TestRecovery } else { Role::TestLoss };
-                let fit = if includes(Qualifier::Measured) { fit } else { Fit::Estimated };
-                Some(Self { role, rank: (fit, position), ..self })
-            }
-            Role::Rto | Role::Rpo if includes(Qualifier::Demand) && fit < Fit::Implied => {
-                Some(Self::new(self.role, Fit::Demanded, position))
-            }
-            Role::Recovery if is_wish => (!is_fact).then(|| Self::new(Role::Rto, Fit::Implied, 0)),
-            // What is only planned protects nothing.
-            Role::Protection | Role::Lag | Role::BackupInterval if is_wish => None,
-            Role::BackupInterval if includes(Qualifier::Log) => None,
-            Role::Needs if is_reversed() => Some(Self { role: Role::NeededBy, ..self }),
-            Role::Needs if includes(Qualifier::Downstream) => None,
-            _ => Some(self),
-        }
+/// Only a word gives a time its standing, as a target, an estimate or a test. None if the header names no time.
+fn role_of_time(stems: &Stems) -> Option<(Role, Fit)> {
+    use Stem::*;
+    let [is_target, is_estimate, is_test] = [stems.has_any(&[Target, Mtd]), stems.has(Estimate), stems.has(Test)];
+    let is_abbreviated = stems.has_any(&[Rto, Rpo]);
+    let is_loss = stems.has(Rpo) || !stems.has(Rto) && (stems.has(Loss) || stems.has(Recovery) && stems.has(Point));
+    let is_work = !is_abbreviated && !is_loss && stems.has(Recovery);
+    if !(is_abbreviated || is_loss || is_work || stems.has_any(&[Downtime, Mtd]) || is_test && !stems.has(Frequency)) {
+        return (stems.has(Failover) && !is_target).then_some((Role::Failover, Fit::Proposed));
     }
+    let [target, estimate, test] = if is_loss {
+        [Role::Rpo, Role::CurrentRpo, Role::TestLoss]
+    } else {
+        [Role::Rto, Role::CurrentRto, Role::TestRecovery]
+    };
+    Some(match [is_target, is_estimate, is_test] {
+        [true, false, false] if !(is_abbreviated || is_loss || is_work) => (target, Fit::Tolerance),
+        [true, false, false] => (target, Fit::Proposed),
+        [false, _, false] if is_work => (Role::Recovery, Fit::Proposed),
+        [false, true, false] => (estimate, Fit::Proposed),
+        [false, false, true] => (test, Fit::Proposed),
+        [false, false, false] if is_abbreviated => (target, Fit::Proposed),
+        [false, false, false] => (target, Fit::Unclear),
+        _ => (test, Fit::Unclear),
+    })
 }
 
 /// The targets of a header such as `RTO / RPO`, in their order.
@@ -103,29 +134,17 @@ pub(super) fn target_pair(header: &str) -> Option<[Role; 2]> {
     if !header.to_ascii_lowercase().contains("rpo") {
         return None;
     }
-    let is_extra = |word: Qualifier| {
-        word.is_wish() || matches!(word, Qualifier::Conjunction | Qualifier::Business | Qualifier::Maximum)
-    };
-    match &*joined(&without(&classified(header), is_extra)) {
+    let mut words = significant_words(header);
+    words.retain(|word| !PAIR_FILLERS.has(word));
+    match &*words.concat() {
         "rtorpo" => Some([Role::Rto, Role::Rpo]),
         "rporto" => Some([Role::Rpo, Role::Rto]),
         _ => None,
     }
 }
 
-/// `Actual recovery time`, which includes the copy of the data.
-pub(super) fn is_measured(header: &str) -> bool {
-    has(&classified(header), |word| word == Qualifier::Measured)
-}
-
-/// What the counts of a column are multiplied by, as in `Users (thousands)`.
-pub(super) fn factor(header: &str) -> f64 {
-    let stated = words(header).iter().find_map(|word| match QUALIFIERS.get(word)? {
-        Qualifier::Thousands => Some(1e3),
-        Qualifier::Millions => Some(1e6),
-        _ => None,
-    });
-    stated.unwrap_or(1.0)
+pub(super) fn stems(text: &str) -> Stems {
+    Stems::of(&significant_words(text))
 }
 
 pub(super) fn has_topic(header: &str, topic: Topic) -> bool {
@@ -138,85 +157,4 @@ pub(super) fn significant_words(text: &str) -> Vec<String> {
     words
         .retain(|word| TOPICS.get(word) != Some(Topic::Noise) && Unit::of(word).is_none() && size_unit(word).is_none());
     words
-}
-
-fn classified(text: &str) -> Vec<Word> {
-    significant_words(text).into_iter().map(|text| Word { qualifier: QUALIFIERS.get(&text), text }).collect()
-}
-
-fn named(words: &[Word]) -> Option<Heading> {
-    usual(words).or_else(|| subjects(words)).or_else(|| usual_with_extras(words))
-}
-
-fn usual(words: &[Word]) -> Option<Heading> {
-    let key = joined(words);
-    // As in `Dependency 2` or `Depends on ID`.
-    let stem = key.trim_end_matches(char::is_numeric).trim_end_matches("ids").trim_end_matches("id");
-    let numbered = || HEADERS.ranked(stem).filter(|(role, _)| role.is_dependency());
-    let (role, position) = HEADERS.ranked(&key).or_else(numbered)?;
-    Some(Heading::new(role, Fit::Usual, position))
-}
-
-/// `System / Component`, or `Business function`.
-fn subjects(words: &[Word]) -> Option<Heading> {
-    let fits = |word: Qualifier| {
-        word.is_subject() || word.is_adjective() && word != Qualifier::Upstream || word == Qualifier::Conjunction
-    };
-    if !without(words, fits).is_empty() {
-        return None;
-    }
-    let ranked = words.iter().filter_map(|word| QUALIFIERS.ranked(&word.text));
-    let position = ranked.filter(|(word, _)| word.is_subject()).map(|(_, position)| position).min()?;
-    Some(Heading::new(Role::Name, Fit::Qualified, position))
-}
-
-fn usual_with_extras(words: &[Word]) -> Option<Heading> {
-    let rest = without(words, Qualifier::is_extra);
-    let adjectives = rest.iter().take_while(|word| word.qualifier.is_some_and(Qualifier::is_adjective)).count();
-    let names = (0..=adjectives).map(|skipped| &rest[skipped..]);
-    // `Last recovery test` is a date.
-    let Heading { role, rank, .. } = names.filter(|name| joined(name) != "recovery").find_map(usual)?;
-    // `Data source` is no caller, and `Target system` no name.
-    let needs_exact_name = matches!(role, Role::Name | Role::Caller | Role::Callee | Role::Relation);
-    (!needs_exact_name).then(|| Heading::new(role, Fit::Qualified, rank.1))
-}
-
-/// `Size` or `Storage` holds sizes of data only if it has their unit.
-fn size(header: &str, main: &[Word]) -> Option<Heading> {
-    let others = without(main, |word| matches!(word, Qualifier::Size | Qualifier::Data | Qualifier::Total));
-    let is_size = !main.is_empty() && others.is_empty() && size_unit(header).is_some();
-    is_size.then(|| Heading::new(Role::DataSize, Fit::Implied, 0))
-}
-
-/// `Acceptable data loss` is an RPO.
-fn target_in_words(words: &[Word]) -> Option<Heading> {
-    let is_limit = |word: Qualifier| word.is_wish() || matches!(word, Qualifier::Maximum | Qualifier::Tolerance);
-    let role = FIGURES.get(&joined(&without(words, is_limit)))?;
-    let position = usize::from(!has(words, |word| word == Qualifier::Demand));
-    has(words, is_limit).then(|| Heading::new(role, Fit::Implied, position))
-}
-
-/// Whether a word in the remark of a header leaves the meaning of its cells as it is.
-fn explains(word: Qualifier, role: Role) -> bool {
-    match word {
-        Qualifier::Upstream | Qualifier::Hard => true,
-        Qualifier::Maximum | Qualifier::Business => role.is_target(),
-        Qualifier::Downtime => role == Role::Rto,
-        Qualifier::Data | Qualifier::Loss => role == Role::Rpo,
-        Qualifier::Full => role == Role::BackupInterval,
-        Qualifier::Thousands | Qualifier::Millions => role == Role::Users,
-        _ => word.is_wish() || word.is_fact(),
-    }
-}
-
-fn has(words: &[Word], test: impl Fn(Qualifier) -> bool) -> bool {
-    words.iter().any(|word| word.qualifier.is_some_and(&test))
-}
-
-fn without(words: &[Word], test: impl Fn(Qualifier) -> bool) -> Vec<Word> {
-    words.iter().filter(|word| !word.qualifier.is_some_and(&test)).cloned().collect()
-}
-
-fn joined(words: &[Word]) -> String {
-    words.iter().map(|word| word.text.as_str()).collect()
 }

@@ -4,6 +4,8 @@ use super::columns::{Choices, guess_missing, named};
 use super::joining::{self, names};
 use super::mistakes::{Mistakes, Remedy};
 use super::names::key;
+use super::reading::{self, Context};
+use super::related;
 use super::roles::{Heading, Role};
 use super::sheet::{Header, Sheet};
 use super::suspects::Suspect;
@@ -15,7 +17,6 @@ use std::collections::HashSet;
 
 const TABLE_SUFFIXES: [&str; 8] = [".csv", ".tsv", ".md", ".markdown", ".xls", ".xlsx", ".ods", ".html"];
 const NOT_READ: &str = "these sheets or tables were not read";
-const INFERRED: &str = "these columns were taken for the names, since no other can hold them";
 const SEVERAL: &str = "several sheets or tables fit, and only one was read";
 const JOINED: &str = "these sheets or tables were read as one list";
 
@@ -27,8 +28,51 @@ pub(in crate::import) struct Search<'o> {
 }
 
 impl Search<'_> {
-    /// Empty if neither the content nor the name of the file is that of a table.
-    pub fn read<'d>(&self, document: &'d Document, warnings: &mut Warnings) -> Result<Vec<Sheet<'d>>, Mistakes> {
+    /// Returns the tables of a file with their reading. They may add to those of `earlier` inputs. Empty if neither the
+    /// content nor the name of the file is that of a table.
+    pub fn read<'d>(
+        &self,
+        document: &'d Document,
+        earlier: &[Sheet],
+        warnings: &mut Warnings,
+    ) -> Result<Vec<Sheet<'d>>, Mistakes> {
+        let (mut sheets, refusal) = match self.find(document, warnings) {
+            Ok(sheets) if sheets.is_empty() && !document.has_parts() => return Ok(sheets),
+            Ok(sheets) => (sheets, None),
+            Err(refusal) if earlier.is_empty() => return Err(refusal),
+            Err(refusal) => (Vec::new(), Some(refusal)),
+        };
+        let context = Context::of(earlier.iter().chain(&sheets));
+        for sheet in &mut sheets {
+            reading::read(sheet, &context, self.choices);
+        }
+        let named: Vec<File> = self.sheets.iter().filter_map(|wanted| document.named(wanted)).collect();
+        for part in if document.has_parts() { document.parts() } else { vec![document.whole()] } {
+            if sheets.iter().any(|sheet| sheet.file.title() == part.title()) {
+                continue;
+            }
+            let is_named = named.iter().any(|other| other.title() == part.title());
+            let is_wanted = is_named || named.is_empty() && !part.is_hidden() && !related::is_retired(part);
+            let lists = Vec::from_iter(earlier.iter().chain(&sheets).filter(|sheet| !sheet.is_joined));
+            if is_wanted && let Some(joined) = related::join(part, &lists, self.choices, warnings) {
+                sheets.push(joined);
+            } else if is_named {
+                return Err(refusal.unwrap_or_else(|| self.no_header(&[part])));
+            } else if document.has_parts() {
+                if !self.choices.ignores_name(part.title()) {
+                    warnings.ask(format!("{NOT_READ}; {}", self.choices.hints.add_sheets), part.title());
+                }
+                warnings.unread_sheets.push(unread::sheet(part));
+            }
+        }
+        match refusal {
+            Some(refusal) if sheets.is_empty() => Err(refusal),
+            _ => Ok(sheets),
+        }
+    }
+
+    /// Finds the tables that their own headers identify.
+    fn find<'d>(&self, document: &'d Document, warnings: &mut Warnings) -> Result<Vec<Sheet<'d>>, Mistakes> {
         let file = document.whole();
         let is_named_so = has_suffix(file.name, &TABLE_SUFFIXES);
         let header = if document.has_parts() { None } else { Header::find(file, self.choices, self.is_only_input) };
@@ -50,7 +94,7 @@ impl Search<'_> {
                 return Ok(lookups);
             }
         }
-        let header = if may_be_manifest { header } else { header.or_else(|| self.infer(file, warnings)) };
+        let header = if may_be_manifest { header } else { header.or_else(|| self.infer(file)) };
         match header {
             Some(header) => {
                 let mut sheets = vec![Sheet::read(header, self.choices, warnings)?];
@@ -86,8 +130,10 @@ impl Search<'_> {
             if header.is_none() && is_beside_list && !Sheet::lookups(*part, self.choices, &[]).is_empty() {
                 continue;
             }
-            let header = header.or_else(|| self.infer(*part, warnings));
-            sheets.push(Sheet::read(header.ok_or_else(|| self.no_header(&[*part]))?, self.choices, warnings)?);
+            // A table without a header of its own may be joined to the others.
+            if let Some(header) = header.or_else(|| self.infer(*part)) {
+                sheets.push(Sheet::read(header, self.choices, warnings)?);
+            }
         }
         if named.is_empty() {
             sheets = self.read_fitting(document, warnings)?;
@@ -95,20 +141,15 @@ impl Search<'_> {
         for part in if named.is_empty() { document.fitting(&|_| true) } else { named } {
             sheets.extend(Sheet::lookups(part, self.choices, &sheets));
         }
-        for part in document.parts() {
-            if !sheets.iter().any(|sheet| sheet.file.title() == part.title()) {
-                if !self.choices.ignores_name(part.title()) {
-                    warnings.ask(format!("{NOT_READ}; {}", self.choices.hints.add_sheets), part.title());
-                }
-                warnings.unread_sheets.push(unread::sheet(part));
-            }
-        }
         Ok(sheets)
     }
 
     /// The one list, with the tables of its dependencies; or else the one table of dependencies.
     fn read_fitting<'d>(&self, document: &'d Document, warnings: &mut Warnings) -> Result<Vec<Sheet<'d>>, Mistakes> {
-        let parts = document.fitting(&|part| Header::find(part, self.choices, self.is_only_input).is_some());
+        let mut parts = document.fitting(&|part| Header::find(part, self.choices, self.is_only_input).is_some());
+        if !parts.iter().copied().all(related::is_retired) {
+            parts.retain(|part| !related::is_retired(*part));
+        }
         let find = |is_only| -> (Vec<Header>, Vec<Header>) {
             let headers = parts.iter().filter_map(|part| Header::find(*part, self.choices, is_only));
             headers.partition(|header| header.columns.is_list)
@@ -117,6 +158,15 @@ impl Search<'_> {
         if rivals.is_empty() && self.is_only_input {
             (rivals, calls) = find(true);
         }
+        // A table that only proposals make a list is no rival of one with known targets, but may be joined to it.
+        let knows = |header: &Header, test: fn(Role) -> bool| {
+            let names = &header.row.names;
+            let is_known = |at: usize| self.choices.chooses(names, at) || Heading::known(&names[at]).is_some();
+            header.columns.iter().any(|(role, column)| test(role) && is_known(column))
+        };
+        if rivals.iter().any(|header| knows(header, Role::is_target)) {
+            rivals.retain(|header| knows(header, |role| role != Role::Name));
+        }
         let has_lookups = |part: &File| !Sheet::lookups(*part, self.choices, &[]).is_empty();
         // Beside other inputs, the tables of dependencies, tiers or teams may be all that is wanted.
         if parts.is_empty() && !self.is_only_input && document.fitting(&|_| true).iter().any(has_lookups) {
@@ -124,7 +174,7 @@ impl Search<'_> {
         }
         if rivals.is_empty() && (calls.is_empty() || self.is_only_input) {
             let parts = document.fitting(&|part| Header::infer(part, self.choices, self.is_only_input).is_some());
-            rivals.extend(parts.into_iter().filter_map(|part| self.infer(part, warnings)));
+            rivals.extend(parts.into_iter().filter_map(|part| self.infer(part)));
         }
         if rivals.is_empty() {
             rivals = std::mem::take(&mut calls);
@@ -155,12 +205,8 @@ impl Search<'_> {
         Ok(sheets)
     }
 
-    fn infer<'d>(&self, file: File<'d>, warnings: &mut Warnings) -> Option<Header<'d>> {
-        let header = Header::infer(file, self.choices, self.is_only_input)?;
-        if header.questions.is_empty() {
-            warnings.add(INFERRED, &quote(&header.row.names[header.columns.first(Role::Name)?]));
-        }
-        Some(header)
+    fn infer<'d>(&self, file: File<'d>) -> Option<Header<'d>> {
+        Header::infer(file, self.choices, self.is_only_input)
     }
 
     /// The headers of the tables that form one list, or else the first with a target, which is a question.
@@ -191,7 +237,7 @@ impl Search<'_> {
             if gone.is_empty() {
                 break;
             }
-            match self.read(document, &mut Warnings::default()) {
+            match self.read(document, &[], &mut Warnings::default()) {
                 Ok(sheets) => {
                     gone.retain(|at| sheets.iter().all(|sheet| named(&sheet.header, names[*at].1).is_empty()))
                 }
@@ -254,9 +300,8 @@ pub(in crate::import) fn forget_gone_columns(choices: &mut Choices, documents: &
     }
 }
 
-/// The keys of the IDs in a table whose supplements have no roles yet.
+/// The keys of the IDs in a table.
 fn ids(sheet: &Sheet) -> Vec<String> {
-    let is_id = |name: &String| Heading::read(name).is_some_and(|heading| heading.role == Role::Id);
-    let Some(column) = sheet.header.iter().position(is_id) else { return Vec::new() };
+    let Some(column) = sheet.id_column() else { return Vec::new() };
     sheet.rows.iter().map(|row| key(cell(&row.cells, column))).collect()
 }

@@ -1,6 +1,6 @@
 //! The header and the rows of one table.
 
-use super::columns::{Choices, Columns, has_usual_twins, is_time, is_twin, named};
+use super::columns::{Choices, Columns, has_usual_twins, id_column, is_time, is_twin, named};
 use super::mistakes::Mistakes;
 use super::remarks::{is_none, is_stateless, is_unknown, note, without_note};
 use super::roles::{Role, target_pair};
@@ -40,6 +40,8 @@ pub(in crate::import) struct Sheet<'t> {
     pub(super) has_header: bool,
     /// Whether its protections are descriptions, of which some may not be understood.
     pub(super) has_descriptions: bool,
+    /// Whether it only adds columns to a list, whose names it has.
+    pub(super) is_joined: bool,
     /// Those about the whole table.
     pub(super) questions: Vec<Suspect>,
     /// The texts of the rows that were left out.
@@ -60,7 +62,7 @@ pub(super) struct Row {
 }
 
 impl Row {
-    fn new(cells: StringRecord, at: usize) -> Self {
+    pub fn new(cells: StringRecord, at: usize) -> Self {
         Self { cells, at, has_sums: false, suspects: Vec::new(), originals: Vec::new() }
     }
 
@@ -85,7 +87,7 @@ pub(super) struct Header<'t> {
     pub row: HeaderCandidate,
     /// The byte offset of the row above, if that is a part of the header.
     upper_row: Option<usize>,
-    /// Those about the choice of this table, or of its names.
+    /// Those about the choice of this table.
     pub questions: Vec<Suspect>,
     is_only_input: bool,
 }
@@ -167,7 +169,7 @@ impl<'t> Header<'t> {
         })
     }
 
-    /// A header with a target, but none for the names. If several columns can hold them, the first is a question.
+    /// A header with a target, but none for the names. The likeliest column is proposed for them.
     pub fn infer(file: File<'t>, choices: &Choices, is_only_input: bool) -> Option<Self> {
         let find = |names: &[String]| Columns::without_names(names, choices);
         let row = find_header(file, &|names| find(names).map(|columns| columns.score()))?;
@@ -190,12 +192,7 @@ impl<'t> Header<'t> {
             (2 * texts.len() <= most, repeats, texts.iter().all(|text| has_digit(text)))
         })?;
         columns.add(Role::Name, column);
-        let mut questions = Vec::new();
-        if with_words.len() > 1 {
-            let doubt = format!("the column {} is taken for the names", quote(&row.names[column]));
-            questions.push(Suspect::new(Role::Name, &row.names[column], doubt).read_as("the column of the names"));
-        }
-        Some(Self { file, columns, row, upper_row: None, questions, is_only_input })
+        Some(Self { file, columns, row, upper_row: None, questions: Vec::new(), is_only_input })
     }
 }
 
@@ -326,7 +323,14 @@ impl<'t> Sheet<'t> {
         sheet.rows.iter().any(|row| has_digit(sheet.text(row, Role::TeamSize))).then_some(sheet)
     }
 
-    fn new(file: File<'t>, header: Vec<String>, at: usize, columns: Columns, rows: Vec<Row>, separator: u8) -> Self {
+    pub(super) fn new(
+        file: File<'t>,
+        header: Vec<String>,
+        at: usize,
+        columns: Columns,
+        rows: Vec<Row>,
+        separator: u8,
+    ) -> Self {
         Self {
             file,
             header,
@@ -337,6 +341,7 @@ impl<'t> Sheet<'t> {
             caption: None,
             has_header: true,
             has_descriptions: false,
+            is_joined: false,
             questions: Vec::new(),
             unread_rows: Vec::new(),
             separator,
@@ -347,17 +352,23 @@ impl<'t> Sheet<'t> {
         self.columns.is_list
     }
 
+    /// The column of the IDs, also before the reading has given it that role.
+    pub(super) fn id_column(&self) -> Option<usize> {
+        self.columns.first(Role::Id).or_else(|| id_column(&self.header))
+    }
+
     /// Whether it is a table of tiers or of teams.
     pub fn is_lookup(&self) -> bool {
         self.columns.first(Role::Name).is_none()
     }
 
-    /// Those with a filled cell. A table of tiers begins with their column, and may have a list to its left.
+    /// The left-over ones with a filled cell. A table of tiers begins with their column, and may have a list to its left.
     pub(super) fn unread_columns(&self) -> impl Iterator<Item = usize> {
         let start = self.columns.first(Role::Tier).filter(|_| self.is_lookup()).unwrap_or(0);
         let is_filled = |column: usize| self.rows.iter().any(|row| !cell(&row.cells, column).is_empty());
         let with_data = (start..self.header.len()).filter(|column| self.header[*column] != CHECKSUM_COLUMN);
-        with_data.filter(move |column| !self.columns.is_read(*column) && is_filled(*column))
+        let is_open = |column: usize| !self.columns.is_read(column) && !self.columns.asked.contains(&column);
+        with_data.filter(move |column| is_open(*column) && is_filled(*column))
     }
 
     pub(super) fn column_name(&self, column: usize) -> String {

@@ -174,7 +174,7 @@ impl Geography {
         if self.primaries.iter().any(|site| site.name == name) || is_generic(&name) {
             return None;
         }
-        let suspect = sheet.suspect(row, Role::RecoverySite, "is taken for a DR site");
+        let suspect = sheet.suspect(row, Role::RecoverySite, "is taken for a DR site").proposed();
         if self.usual_recovery_site != Some(name) {
             return Some(suspect);
         }

@@ -2,9 +2,10 @@
 
 use super::appearance::check_appearance;
 use super::columns::{Choices, option_name};
+use super::proposal::Proposal;
 use super::roles::{ROLES, Role};
 use super::search::{Search, forget_gone_columns};
-use super::sheet::Sheet;
+use super::sheet::{Row, Sheet};
 use super::sites::Geography;
 use super::tidy::tidy;
 use super::unread::Unread;
@@ -16,7 +17,7 @@ use crate::tabular::{Document, File, Score, cell, find_header, has_suffix, witho
 use csv::StringRecord;
 use serde_json::{Value, json};
 
-const SAMPLE_ROWS: usize = 4;
+const SAMPLE_ROWS: usize = 3;
 
 /// The `Survey` of `player/types.js`. It also has the tables of an import that fails, whose error says why.
 pub fn survey(files: &[(&str, &[u8])], options: &Options) -> Value {
@@ -30,9 +31,13 @@ pub fn survey(files: &[(&str, &[u8])], options: &Options) -> Value {
     forget_gone_columns(&mut choices, &documents, warnings);
     let search = Search { choices: &choices, sheets: &options.sheets, is_only_input: files.len() == 1 };
     for document in &documents {
-        let mut sheets = search.read(document, warnings).unwrap_or_default();
-        tidy(&mut sheets, &choices, warnings);
-        check_appearance(&mut sheets, warnings);
+        let sheets = search.read(document, &lists, warnings).unwrap_or_default();
+        lists.extend(sheets);
+    }
+    tidy(&mut lists, &choices, warnings);
+    check_appearance(&mut lists, warnings);
+    for document in &documents {
+        let sheets = Vec::from_iter(lists.iter().filter(|sheet| sheet.file.name == document.name));
         let mut parts = document.parts();
         if parts.is_empty() && (!sheets.is_empty() || has_suffix(document.name, &[".csv", ".tsv"])) {
             parts.push(document.whole());
@@ -46,13 +51,20 @@ pub fn survey(files: &[(&str, &[u8])], options: &Options) -> Value {
                 "columns": sheet.map_or_else(|| likely_columns(part, &choices), |sheet| read_columns(sheet, &choices)),
             }));
         }
-        lists.extend(sheets);
     }
     let roles =
         ROLES.iter().map(|(role, word, label)| json!({"word": word, "label": label, "repeats": role.is_dependency() || *role == Role::Ignored, "meanings": meanings::usual(*role)}));
     let (values, names) = values(&lists, &choices);
     let unread = Unread::of(&lists, &choices, warnings);
-    json!({"tables": tables, "roles": Vec::from_iter(roles), "values": values, "names": names, "unread": unread})
+    let proposal = Some(Proposal::of(&lists, &values, &unread, warnings)).filter(Proposal::is_open);
+    json!({
+        "tables": tables,
+        "roles": Vec::from_iter(roles),
+        "values": Vec::from_iter(values.iter().map(describe)),
+        "names": names,
+        "unread": unread,
+        "proposal": proposal,
+    })
 }
 
 /// Whether a file is a workbook, or a text with a list of applications.
@@ -61,38 +73,46 @@ pub fn has_list(name: &str, bytes: &[u8]) -> bool {
     let options = Options::default();
     let choices = Choices::new(&options, &PAGE).expect("no option is wrong");
     let search = Search { choices: &choices, sheets: &[], is_only_input: true };
-    let sheets = || search.read(&document, &mut Warnings::default()).unwrap_or_default();
+    let sheets = || search.read(&document, &[], &mut Warnings::default()).unwrap_or_default();
     document.is_workbook() || sheets().iter().any(Sheet::is_list)
 }
 
 /// With the names of the applications, one of which a dependency may mean.
-fn values(sheets: &[Sheet], choices: &Choices) -> (Vec<Value>, Vec<String>) {
+fn values(sheets: &[Sheet], choices: &Choices) -> (Vec<meanings::Value>, Vec<String>) {
     let geography =
         Geography::of(sheets, choices.options.lost_site.as_deref()).or_else(|_| Geography::of(sheets, None));
     let geography = geography.expect("the usual site can be lost");
     let mut applications = applications::read(sheets, &geography, choices, &mut Warnings::default());
     // The import itself reports a wrong meaning.
     _ = dependencies::connect_applications(sheets, &mut applications, choices, &mut Warnings::default());
-    let describe = |value: &meanings::Value| {
-        json!({
-            "role": value.role.word(),
-            "text": value.text,
-            "count": value.count,
-            "meaning": value.meaning(),
-            "is_question": value.problem.is_some(),
-            "problem": value.problem,
-            "can_be_lost": value.can_be_lost,
-        })
-    };
-    let values = meanings::values(sheets, &applications, choices).iter().map(describe).collect();
+    let values = meanings::values(sheets, &applications, choices);
     (values, applications.iter().map(|one| one.label().into()).collect())
 }
 
+fn describe(value: &meanings::Value) -> Value {
+    json!({
+        "role": value.role.word(),
+        "text": value.text,
+        "count": value.count,
+        "meaning": value.meaning(),
+        "answer": value.answer.unwrap_or(&value.text),
+        "is_question": value.problem.is_some(),
+        "is_proposed": value.proposal.is_some(),
+        "problem": value.problem,
+        "can_be_lost": value.can_be_lost,
+    })
+}
+
 fn read_columns(sheet: &Sheet, choices: &Choices) -> Vec<Value> {
-    let rows: Vec<StringRecord> = sheet.rows.iter().take(SAMPLE_ROWS).map(|row| row.cells.clone()).collect();
+    let written = |row: &Row| StringRecord::from_iter((0..sheet.header.len()).map(|column| row.written(column)));
+    let rows = Vec::from_iter(sheet.rows.iter().take(SAMPLE_ROWS).map(written));
     let ignored = choices.columns(Role::Ignored, &sheet.header);
-    let role_of = |column| sheet.columns.role_of(column).or(ignored.contains(&column).then_some(Role::Ignored));
-    columns(&sheet.header, &rows, &|column| match role_of(column)? {
+    let role_of = |column| sheet.columns.stated_role(column).or(ignored.contains(&column).then_some(Role::Ignored));
+    let status = |column| match sheet.columns.asked.contains(&column) {
+        true => Some("asked"),
+        false => sheet.columns.is_proposed(column).then_some("proposed"),
+    };
+    columns(&sheet.header, &rows, &status, &|column| match role_of(column)? {
         Role::Name if !sheet.is_list() => Some(Role::Caller),
         Role::Needs if !sheet.is_list() => Some(Role::Callee),
         role => Some(role),
@@ -113,16 +133,24 @@ fn likely_columns(file: File, choices: &Choices) -> Vec<Value> {
         Ok(rows.len() < SAMPLE_ROWS)
     });
     let roles = choices.roles(&header.names);
-    columns(&header.names, &rows, &|column| roles.iter().find(|(_, at)| *at == column).map(|(role, _)| *role))
+    columns(&header.names, &rows, &|_| None, &|column| {
+        roles.iter().find(|(_, at)| *at == column).map(|(role, _)| *role)
+    })
 }
 
 /// An option cannot name a column without a header.
-fn columns(header: &[String], rows: &[StringRecord], role_of: &dyn Fn(usize) -> Option<Role>) -> Vec<Value> {
+fn columns(
+    header: &[String],
+    rows: &[StringRecord],
+    status: &dyn Fn(usize) -> Option<&'static str>,
+    role_of: &dyn Fn(usize) -> Option<Role>,
+) -> Vec<Value> {
     let mut columns = Vec::new();
     for (column, name) in header.iter().enumerate().filter(|(_, name)| !name.is_empty()) {
         let cells: Vec<&str> = rows.iter().map(|row| cell(row, column)).collect();
         let role = role_of(column).map(Role::word);
-        columns.push(json!({"name": option_name(header, column), "header": name, "role": role, "cells": cells}));
+        let option = option_name(header, column);
+        columns.push(json!({"name": option, "header": name, "role": role, "status": status(column), "cells": cells}));
     }
     columns
 }

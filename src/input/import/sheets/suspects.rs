@@ -18,16 +18,33 @@ pub(super) struct Suspect {
     pub is_favorable: bool,
     /// Whether most rows rest on it, so that it sets none apart.
     pub is_shared: bool,
+    /// The meaning that it is read with, if its own words do not give that.
+    pub meaning: Option<&'static str>,
+    /// Whether the step that confirms the reading also settles it.
+    pub is_proposed: bool,
 }
 
 impl Suspect {
     /// `text` is what `--value` calls it.
     pub fn new(role: Role, text: &str, doubt: String) -> Self {
-        Self { role, doubt, value: (role, text.into()), reading: None, is_favorable: false, is_shared: false }
+        Self {
+            role,
+            doubt,
+            value: (role, text.into()),
+            reading: None,
+            is_favorable: false,
+            is_shared: false,
+            meaning: None,
+            is_proposed: false,
+        }
     }
 
     pub fn read_as(self, reading: &str) -> Self {
         Self { reading: Some(reading.into()), ..self }
+    }
+
+    pub fn proposed(self) -> Self {
+        Self { is_proposed: true, ..self }
     }
 
     pub fn favorable(self) -> Self {
@@ -36,7 +53,7 @@ impl Suspect {
 }
 
 /// The argument of `--value` that confirms a text. A meaning follows its last `=`, so a text with one gets another.
-pub(super) fn confirmation(role: Role, text: &str) -> String {
-    let end = if text.contains('=') { "=" } else { "" };
-    format!("{}:{}{end}", role.word(), displayed(text))
+pub(super) fn confirmation(role: Role, text: &str, meaning: Option<&str>) -> String {
+    let mark = if text.contains('=') || meaning.is_some() { "=" } else { "" };
+    format!("{}:{}{mark}{}", role.word(), displayed(text), meaning.unwrap_or_default())
 }

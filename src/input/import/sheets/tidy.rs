@@ -7,7 +7,9 @@ use super::sheet::{LEFT_OUT, Row, Sheet, row_text};
 use super::suspects::Suspect;
 use super::values::Cell;
 use super::vocabulary::names::NameWord;
-use super::{appearance, descriptions, doubts, joining, meanings, protections, servers, supplements, tiers, titles};
+use super::{
+    appearance, descriptions, doubts, joining, last_tests, meanings, protections, servers, supplements, tiers, titles,
+};
 use crate::cells::headings::words;
 use crate::import::warnings::Warnings;
 use crate::tabular::{cell, has_digit};
@@ -28,9 +30,9 @@ pub(super) fn tidy(sheets: &mut [Sheet], choices: &Choices, warnings: &mut Warni
     sheets.iter_mut().for_each(appearance::clear_placeholders);
     meanings::apply(sheets, choices);
     drop_free_text(sheets, choices, warnings);
-    let has_several_lists = sheets.iter().filter(|sheet| sheet.is_list()).count() > 1;
+    let has_several_lists = sheets.iter().filter(|sheet| sheet.is_list() && !sheet.is_joined).count() > 1;
     for position in 0..sheets.len() {
-        if !sheets[position].is_list() {
+        if !sheets[position].is_list() || sheets[position].is_joined {
             continue;
         }
         let summaries = summaries(&sheets[position], sheets);
@@ -57,16 +59,14 @@ pub(super) fn tidy(sheets: &mut [Sheet], choices: &Choices, warnings: &mut Warni
                 format!("the column {}, which an earlier import read as `{}`, is gone", quote(name), role.word());
             sheet.questions.push(Suspect::new(role, name, doubt).read_as("a column that is gone"));
         }
-        supplements::find_columns(sheet, choices);
-        if !choices.has(Role::Protection) {
-            descriptions::find_columns(sheet, choices);
-        }
     }
-    // More columns have their roles now.
-    meanings::apply(sheets, choices);
+    for sheet in sheets.iter_mut().filter(|sheet| sheet.is_list()) {
+        descriptions::propose_meanings(sheet, choices);
+    }
+    last_tests::keep_latest(sheets, warnings);
     titles::leave_out(sheets, warnings);
     // Sums replace the sizes, with their remarks.
-    doubts::check_cells(sheets, choices, warnings);
+    doubts::check_cells(sheets, warnings);
     for sheet in sheets.iter_mut().filter(|sheet| sheet.is_list()) {
         servers::add_sizes(sheet, warnings);
     }
@@ -81,7 +81,7 @@ pub(super) fn tidy(sheets: &mut [Sheet], choices: &Choices, warnings: &mut Warni
 /// Whether a table such as `Application,Depends on,Criticality` names only applications of another list.
 fn only_adds_dependencies(position: usize, sheets: &[Sheet]) -> bool {
     let sheet = &sheets[position];
-    let is_allowed = |role: Role| role.is_dependency() || [Role::Name, Role::Tier].contains(&role);
+    let is_allowed = |role: Role| role.is_dependency() || role.is_record() || [Role::Name, Role::Tier].contains(&role);
     if !sheet.is_list() || !sheet.columns.roles().all(is_allowed) || !sheet.columns.roles().any(Role::is_dependency) {
         return false;
     }
@@ -92,7 +92,7 @@ fn only_adds_dependencies(position: usize, sheets: &[Sheet]) -> bool {
     sheet.rows.iter().all(|row| listed.contains(&key(sheet.text(row, Role::Name))))
 }
 
-/// A header can have another meaning, such as `Users` above groups of people. Tables that share it are judged together.
+/// A known header can have another meaning, such as `Users` above groups of people. Tables that share it are judged together.
 fn drop_free_text(sheets: &mut [Sheet], choices: &Choices, warnings: &mut Warnings) {
     let roles = [Role::Tier, Role::Recovery, Role::DataSize, Role::Users, Role::Protection];
     for role in roles.into_iter().filter(|role| !choices.has(*role)) {

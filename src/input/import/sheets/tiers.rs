@@ -2,7 +2,7 @@
 
 use super::remarks::{note, without_note};
 use super::vocabulary::cells::{CLASS_LABELS, RANGE_MARKS, TIER_LABELS, TIERS};
-use super::vocabulary::headers::{QUALIFIERS, Qualifier};
+use super::vocabulary::stems::{Stem, Stems};
 use crate::cells::headings::words;
 use crate::cells::numbers::Number;
 
@@ -83,7 +83,7 @@ pub(super) fn in_title(title: &str) -> Option<u32> {
         return if numbered.next().is_none() { by_number(first.trim()) } else { None };
     }
     let mut words = words(title.split([':', '(']).next()?);
-    words.retain(|word| !QUALIFIERS.get(word).is_some_and(Qualifier::is_subject) && !word.contains(char::is_numeric));
+    words.retain(|word| !Stems::of(std::slice::from_ref(word)).has(Stem::Subject) && !word.contains(char::is_numeric));
     // A letter alone may number a section.
     if words.concat().len() > 2 { by_name(&words.join(" ")) } else { None }
 }

@@ -7,13 +7,14 @@
 
 use super::phrases::{Phrase, frequency, has_capital_m, longest};
 use super::remarks::{note, without_note};
-use super::roles::has_topic;
+use super::roles::{has_topic, stems};
 use super::values::{AMBIGUOUS, Cell, Doubt, Reading};
 use super::vocabulary::cells::{
     ARTICLES, AT_LEAST, AT_MOST, OR_LESS, RANGE_MARKS, TIME_WORDS, TIMES, TimeInWords, TimeWord,
 };
-use super::vocabulary::headers::{QUALIFIERS, Qualifier, Topic};
+use super::vocabulary::headers::Topic;
 use super::vocabulary::protections::{Term, terms};
+use super::vocabulary::stems::Stem;
 use crate::cells::durations::UnreadableDuration;
 use crate::cells::headings::{duration_format, words};
 use crate::cells::numbers::Number;
@@ -126,7 +127,7 @@ impl Cell<'_> {
             return Ok(Some(Span(DAY / 2.0)));
         } else if is_target && key == "none" {
             // No loss is a target that can be met, but no time to recover is more likely no target.
-            let is_downtime = words(self.heading).iter().any(|word| QUALIFIERS.get(word) == Some(Qualifier::Downtime));
+            let is_downtime = stems(self.heading).has(Stem::Downtime);
             if !(is_downtime || has_topic(self.heading, Topic::Loss) || has_topic(self.heading, Topic::Point)) {
                 return Err("may mean no target or no time: write `n/a` or `0`");
             }

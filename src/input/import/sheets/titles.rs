@@ -20,7 +20,7 @@ const MAX_UNKNOWN_NAMES: usize = 200;
 /// The line above the header, or else the name of the sheet. Those of one table among several are no title of the whole.
 pub(super) fn of_list(sheets: &[Sheet]) -> Option<String> {
     let mut titles = BTreeSet::new();
-    for sheet in sheets.iter().filter(|sheet| sheet.is_list()) {
+    for sheet in sheets.iter().filter(|sheet| sheet.is_list() && !sheet.is_joined) {
         titles.insert(sheet.caption.as_deref().unwrap_or(sheet.file.title()));
     }
     let title = titles.pop_first()?;

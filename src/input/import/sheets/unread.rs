@@ -1,8 +1,8 @@
-//! Lists what was not read. The columns and sheets are one question, whatever they seem to hold, since `Ja` and `Nee`
+//! Lists what is left over. Those columns and sheets are one question on each pass, whatever they seem to hold, since `Ja` and `Nee`
 //! resemble nothing.
 
 use super::columns::{Choices, option_name};
-use super::roles::{Heading, Role};
+use super::roles::Role;
 use super::sheet::{Row, Sheet, row_text};
 use crate::import::warnings::{UnreadSheet, Warnings, label};
 use crate::tabular::{File, cell, without_header};
@@ -62,7 +62,7 @@ impl Unread {
     pub fn of(sheets: &[Sheet], choices: &Choices, warnings: &Warnings) -> Self {
         let mut parts = Vec::new();
         for sheet in sheets {
-            for column in sheet.unread_columns().filter(|column| !is_declined(&sheet.header, *column, choices)) {
+            for column in sheet.unread_columns().filter(|column| !choices.declines(&sheet.header, *column)) {
                 parts.push(Part {
                     kind: Kind::Column,
                     name: label(&sheet.column_name(column)),
@@ -92,7 +92,7 @@ impl Unread {
         if self.parts.is_empty() {
             return Vec::new();
         }
-        let mut lines = vec!["These were not read, and may change any verdict:".to_owned()];
+        let mut lines = vec!["These were not read, and may change any pass:".to_owned()];
         for Part { kind, name, cells, .. } in self.parts.iter().take(SHOWN) {
             let kind = if *kind == Kind::Sheet { "sheet" } else { "column" };
             lines.push(format!("  {kind} {}: {}", quote(name), cells.join(" | ")));
@@ -125,12 +125,6 @@ impl Unread {
             }
         }
     }
-}
-
-/// Whether the user has ignored a column, or has left the role of its header without one.
-fn is_declined(header: &[String], column: usize, choices: &Choices) -> bool {
-    choices.ignores(header, column)
-        || Heading::read(&header[column]).is_some_and(|heading| choices.names.contains(&(heading.role, "")))
 }
 
 /// Its cells are those of the widest of its first rows, which is usually its header.

@@ -1,6 +1,7 @@
-//! The roles of columns, their usual headers, and the words that qualify those.
+//! The roles of columns, and the closed table of the headers that are known. `stems` proposes a role for any other.
 
 use super::Vocabulary;
+use crate::cells::headings::words;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(in crate::import::sheets) enum Role {
@@ -16,6 +17,8 @@ pub(in crate::import::sheets) enum Role {
     Protection,
     Lag,
     BackupInterval,
+    /// A backup interval, or the lag in a row whose only copy is a replica.
+    CopyInterval,
     LogInterval,
     Failover,
     /// The order of recovery within a tier.
@@ -31,6 +34,9 @@ pub(in crate::import::sheets) enum Role {
     /// The recovery time in the last test.
     TestRecovery,
     TestLoss,
+    /// An estimate of the recovery time, which is read like that of a test.
+    CurrentRto,
+    CurrentRpo,
     Availability,
     LossPerHour,
     Needs,
@@ -57,6 +63,7 @@ pub(in crate::import::sheets) const ROLES: &[(Role, &str, &str)] = &[
     (Role::Protection, "protection", "Protection"),
     (Role::Lag, "lag", "Replication lag"),
     (Role::BackupInterval, "backup-interval", "Backup interval"),
+    (Role::CopyInterval, "copy-interval", "Backup interval or lag"),
     (Role::LogInterval, "log-interval", "Log backup interval"),
     (Role::Failover, "failover", "Failover time"),
     (Role::Order, "order", "Order within a tier"),
@@ -70,6 +77,8 @@ pub(in crate::import::sheets) const ROLES: &[(Role, &str, &str)] = &[
     (Role::TestResult, "test-result", "Result of the last test"),
     (Role::TestRecovery, "test-recovery-time", "Measured recovery time"),
     (Role::TestLoss, "test-data-loss", "Measured data loss"),
+    (Role::CurrentRto, "current-rto", "Estimated recovery time"),
+    (Role::CurrentRpo, "current-rpo", "Estimated data loss"),
     (Role::Availability, "availability-target", "Availability target"),
     (Role::LossPerHour, "loss-per-hour", "Loss per hour"),
     (Role::Needs, "needs", "Depends on"),
@@ -85,7 +94,7 @@ pub(in crate::import::sheets) static HEADERS: Vocabulary<Role> = Vocabulary::new
     (
         Role::Name,
         "application, applicationname, applications, app, appname, businessapplication, name, system, systemname, \
-        service, servicename, itservice, workload, vm, vmname, anwendung, aplicación, applicazione",
+        service, servicename, itservice, workload, vm, vmname, asset, anwendung, aplicación, applicazione",
     ),
     (
         Role::Tier,
@@ -96,18 +105,22 @@ pub(in crate::import::sheets) static HEADERS: Vocabulary<Role> = Vocabulary::new
     ),
     (
         Role::Rto,
-        "rto, recoverytimeobjective, recoverytimerto, recoverytimeobjectiverto, rtorecoverytimeobjective, \
+        "requiredrto, targetrto, rtotarget, sollrto, rtosoll, zielrto, rtoziel, rtocible, objectifrto, rtoobjectif, \
+        rtoobjetivo, rtorequerido, rtoobiettivo, rtorichiesto, \
+        rto, recoverytimeobjective, recoverytimerto, recoverytimeobjectiverto, rtorecoverytimeobjective, \
         wiederanlaufzeitsoll, sollwiederanlaufzeit, gefordertewiederanlaufzeit",
     ),
     (
         Role::Rpo,
-        "rpo, recoverypointobjective, recoverypointrpo, recoverypointobjectiverpo, rporecoverypointobjective, \
-        maxdatenverlust, maximalerdatenverlust, maximalzulässigerdatenverlust, zulässigerdatenverlust",
+        "requiredrpo, targetrpo, rpotarget, sollrpo, rposoll, zielrpo, rpoziel, rpocible, objectifrpo, rpoobjectif, \
+        rpoobjetivo, rporequerido, rpoobiettivo, rporichiesto, \
+        rpo, recoverypointobjective, recoverypointrpo, recoverypointobjectiverpo, rporecoverypointobjective, \
+        acceptabledataloss, maxdatenverlust, maximalerdatenverlust, maximalzulässigerdatenverlust, zulässigerdatenverlust",
     ),
     (
         Role::Recovery,
         "recoveryduration, recoveryeffort, recovery, recoverytime, restoretime, restoreduration, timetorecover, \
-        timetorestore, restorationtime, handsontime, wiederherstellungsdauer, duréedereprise, \
+        timetorestore, restorationtime, handsontime, recoverytimeestimate, wiederherstellungsdauer, duréedereprise, \
         duréederestauration, tiempoderecuperación, tempodiripristino",
     ),
     (
@@ -122,18 +135,33 @@ pub(in crate::import::sheets) static HEADERS: Vocabulary<Role> = Vocabulary::new
         "lastdrtest, lastrecoverytest, lasttest, lasttested, lasttestdate, testdate, letztertest, dataultimotest",
     ),
     (Role::TestResult, "drtestresult, lasttestresult, testresult, testoutcome"),
-    (Role::TestRecovery, "rta, actualrecovery, measuredrecovery, achievedrecovery"),
-    (Role::TestLoss, "rpa"),
+    (
+        Role::TestRecovery,
+        "rta, actualrto, measuredrto, actualrecovery, measuredrecovery, achievedrecovery, rtogemessen, rtomesuré, \
+        rtomedido, rtomisurato, rtoeffettivo",
+    ),
+    (Role::TestLoss, "rpa, actualrpo, measuredrpo, rpogemessen, rpomesuré, rpomedido, rpomisurato, rpoeffettivo"),
+    (Role::CurrentRto, "currentrto"),
+    (Role::CurrentRpo, "currentrpo"),
     (Role::Availability, "availabilitytarget, targetavailability, availabilitysla"),
     (Role::Memory, "ram, memory, vram, memorysize"),
     (Role::DataSize, "datasize, datavolume, databasesize, dbsize, backupsize, storagesize, disksize"),
     (Role::Users, "users, usercount, numberusers, nousers, benutzer"),
     (
         Role::Protection,
-        "protection, dataprotection, drmethod, recoverymethod, drstrategy, recoverystrategy, sicherungsverfahren, \
-        absicherung",
+        "protection, dataprotection, drmethod, recoverymethod, drstrategy, recoverystrategy, strategy, \
+        sicherungsverfahren, absicherung",
     ),
-    (Role::RecoverySite, "ausweichstandort, notfallstandort"),
+    (Role::Site, "primarysite, site, standort, siteprincipal, sedeprincipal, sedeprimaria, sede, sito"),
+    (
+        Role::RecoverySite,
+        "drsite, recoverysite, ausweichstandort, notfallstandort, drstandort, sitedesecours, sededr, sedededr, \
+        sitodr, sitodidr",
+    ),
+    (Role::BackupSite, "backuplocation, backupsite, backupstandort, sitodibackup"),
+    (Role::LogInterval, "logbackups, logbackup, logbackupinterval, walarchiving, pitr"),
+    (Role::Failover, "failovertime"),
+    (Role::Order, "order"),
     (Role::Lag, "replicationlag, lag, replikationsverzug"),
     (
         Role::BackupInterval,
@@ -153,11 +181,30 @@ pub(in crate::import::sheets) static HEADERS: Vocabulary<Role> = Vocabulary::new
     (Role::Relation, "relationshiptype, relationtype, relationship, relation, dependencytype, type"),
 ]);
 
-/// What a requirement on the figure is called in plain words.
-pub(in crate::import::sheets) static FIGURES: Vocabulary<Role> = Vocabulary::new(&[
-    (Role::Rto, "recovery, recoverytime, restoretime, timetorecover, timetorestore"),
-    (Role::Rpo, "dataloss, recoverypoint"),
-]);
+/// These headers of tiers state the order within a tier if the list has another column of tiers.
+pub(in crate::import::sheets) static ORDERS: Vocabulary<()> = Vocabulary::new(&[(
+    (),
+    "recoveryorder, restoreorder, recoverysequence, recoverypriority, restorepriority, restorationpriority, recoverywave",
+)]);
+
+/// These are headers of data sizes only with a unit, as in `Storage (GB)`.
+pub(in crate::import::sheets) static SIZES: Vocabulary<()> = Vocabulary::new(&[((), "storage, size, data, disk")]);
+
+/// The remarks that say what a measured time counts, with their words joined.
+pub(in crate::import::sheets) static CLOCK_REMARKS: Vocabulary<()> =
+    Vocabulary::new(&[((), "onlythework, fromthedisaster")]);
+
+/// The other words that a header such as `RTO / RPO` may have.
+pub(in crate::import::sheets) static PAIR_FILLERS: Vocabulary<()> =
+    Vocabulary::new(&[((), "and, target, targets, required, objective, objectives")]);
+
+pub(in crate::import::sheets) static FACTORS: Vocabulary<f64> =
+    Vocabulary::new(&[(1e3, "thousand, thousands, k, 000, 000s, 1000, 1000s"), (1e6, "million, millions, m")]);
+
+/// What the counts of a column are multiplied by, as in `Users (thousands)`.
+pub(in crate::import::sheets) fn factor(header: &str) -> f64 {
+    words(header).iter().find_map(|word| FACTORS.get(word)).unwrap_or(1.0)
+}
 
 /// In a table of teams: further headers of their sizes, with their words joined.
 pub(in crate::import::sheets) static TEAM_SIZES: Vocabulary<()> = Vocabulary::new(&[(
@@ -165,14 +212,6 @@ pub(in crate::import::sheets) static TEAM_SIZES: Vocabulary<()> = Vocabulary::ne
     "people, persons, staff, size, count, headcount, members, engineers, fte, ftes, peopleoncall, staffoncall, \
     peopleavailable, staffavailable, availablepeople, availablestaff, numberofpeople, numberofstaff, noofpeople, \
     noofstaff, personen",
-)]);
-
-/// Headers whose cells are usually sentences. Unlike those of a role, they do not make a table a list.
-pub(in crate::import::sheets) static DESCRIPTIONS: Vocabulary<()> = Vocabulary::new(&[(
-    (),
-    "backup, backups, backupstrategy, backupmethod, backuptype, backupsolution, backupschedule, backuppolicy, \
-    backupcycle, replication, replicationmethod, replicationstrategy, replicationtype, replicationmode, replicated, \
-    backupreplication, drsolution, backupdr, strategy, resiliencestrategy, drapproach, dr, disasterrecovery",
 )]);
 
 /// What a word says about the cells below its header, whatever their role.
@@ -205,122 +244,31 @@ pub(in crate::import::sheets) static TOPICS: Vocabulary<Topic> = Vocabulary::new
 pub(in crate::import::sheets) static RECEIVERS: Vocabulary<()> =
     Vocabulary::new(&[((), "to, target, destination, child")]);
 
-const PLACES: &str = "site location datacenter datacentre center centre dc region standort sede sito";
-/// Headers whose words come in any order. One has a word of each list, and no others than `FILLERS` and facts.
-pub(in crate::import::sheets) const PATTERNS: [(Role, &[&str]); 12] = [
-    (Role::LogInterval, &["log logs tlog wal binlog", "backup backups archive archiving frequency interval"]),
-    (Role::LogInterval, &["point", "time", "recovery restore"]),
-    (Role::LogInterval, &["pitr"]),
-    (Role::Failover, &["failover switchover", "time duration"]),
-    (Role::Order, &["order sequence seq rank priority wave", "recovery restore restoration start startup boot dr"]),
-    (Role::Order, &["order sequence", "order sequence within tier"]),
-    (Role::Site, &["primary production prod main home hosting active principal primaria", PLACES]),
-    (Role::Site, &[PLACES]),
-    (Role::RecoverySite, &["dr disaster recovery secondary standby failover alternate secours", PLACES]),
-    (Role::BackupSite, &["offsite", "offsite backup backups copy location"]),
-    (Role::BackupSite, &["backup backups", PLACES]),
-    (Role::BackupSite, &["backup backups", "target destination repository stored"]),
-];
-pub(in crate::import::sheets) const FILLERS: &str = "data storage name to at transaction t pitr enabled de di";
-
-/// What a word adds to a header.
-#[derive(Clone, Copy, PartialEq)]
-pub(in crate::import::sheets) enum Qualifier {
-    /// A header of only such words, as `System / Component`, is that of the names.
-    Subject,
-    /// A subject that may also be an adjective.
-    System,
-    /// A subject, or a fact.
-    Capability,
-    /// It may precede the words of any role without changing it.
-    Adjective,
-    Business,
-    Data,
-    Hard,
-    Upstream,
-    Filler,
-    Conjunction,
-    Total,
-    Maximum,
-    Tolerance,
-    /// It makes a figure a requirement.
-    Wish,
-    /// A wish that is preferred to a plain `RTO`.
-    Demand,
-    /// It makes a figure a description of today.
-    Fact,
-    /// A fact that a test has shown.
-    Measured,
-    Log,
-    Full,
-    Size,
-    Downtime,
-    Loss,
-    Thousands,
-    Millions,
-    /// It makes a column of dependencies one of those that depend on its row.
-    Reversed,
-    /// Some mean the callers by it, and some the callees.
-    Downstream,
-}
-
-pub(in crate::import::sheets) static QUALIFIERS: Vocabulary<Qualifier> = Vocabulary::new(&[
-    (Qualifier::System, "application, applications, app, apps, system, systems, service, services"),
-    (
-        Qualifier::Subject,
-        "workload, workloads, component, components, asset, assets, function, functions, process, processes, \
-        activity, resource, resources, database, datastore, store, item, ci, software, name",
-    ),
-    (Qualifier::Capability, "capability"),
-    (
-        Qualifier::Adjective,
-        "it, critical, key, core, main, primary, technical, information, technology, infrastructure, dr, \
-        configuration",
-    ),
-    (Qualifier::Business, "business"),
-    (Qualifier::Data, "data"),
-    (Qualifier::Hard, "hard"),
-    (Qualifier::Upstream, "upstream"),
-    (Qualifier::Filler, "the, level, approx, approximate, number"),
-    (Qualifier::Conjunction, "or, and"),
-    (Qualifier::Total, "total"),
-    (Qualifier::Maximum, "max, maximum"),
-    (Qualifier::Tolerance, "tolerance"),
-    (
-        Qualifier::Wish,
-        "targets, planned, objective, agreed, approved, requested, requirement, requirements, committed, acceptable, \
-        tolerable, allowable, future, sla",
-    ),
-    (
-        Qualifier::Demand,
-        "required, target, desired, proposed, goal, soll, ziel, cible, objectif, objetivo, requerido, \
-        obiettivo, richiesto",
-    ),
-    (Qualifier::Fact, "current, currently, achievable, estimated, estimate, est, expected, last, today, existing"),
-    (
-        Qualifier::Measured,
-        "actual, actuals, achieved, attained, tested, test, measured, observed, drill, gemessen, mesuré, medido, \
-        misurato, effettivo",
-    ),
-    (Qualifier::Log, "log, logs, tlog, wal, binlog"),
-    (Qualifier::Full, "full"),
-    (Qualifier::Size, "size, storage, disk, used"),
-    (Qualifier::Downtime, "downtime, outage"),
-    (Qualifier::Loss, "loss"),
-    (Qualifier::Thousands, "thousand, thousands, k, 000, 000s, 1000, 1000s"),
-    (Qualifier::Millions, "million, millions, m"),
-    (
-        Qualifier::Reversed,
-        "dependents, consumers, callers, reverse, inbound, incoming, supports, used by, needed by, required by, \
-        called by, consumed by, on by",
-    ),
-    (Qualifier::Downstream, "downstream"),
-]);
-
 impl Role {
     /// Its word in `--column`.
     pub fn word(self) -> &'static str {
         ROLES.iter().find(|(role, ..)| *role == self).map_or("", |(_, word, _)| word)
+    }
+
+    /// The role as which its cells are read.
+    pub fn base(self) -> Self {
+        match self {
+            Self::CopyInterval => Self::BackupInterval,
+            Self::CurrentRto => Self::TestRecovery,
+            Self::CurrentRpo => Self::TestLoss,
+            role => role,
+        }
+    }
+
+    /// Whether its cells are lengths of time, and no schedules.
+    pub fn is_duration(self) -> bool {
+        use Role::*;
+        matches!(self.base(), Rto | Rpo | Recovery | Failover | Lag | TestRecovery | TestLoss)
+    }
+
+    /// Whether it says which copies an application has.
+    pub fn is_of_copies(self) -> bool {
+        matches!(self.base(), Self::Protection | Self::Lag | Self::BackupInterval | Self::LogInterval)
     }
 
     pub fn is_target(self) -> bool {
@@ -332,6 +280,7 @@ impl Role {
         self.is_site()
             || self.is_of_test()
             || self.is_record()
+            || self.base() != self
             || matches!(self, Self::LogInterval | Self::Failover | Self::Order | Self::Ignored)
     }
 
@@ -388,29 +337,5 @@ impl Role {
     /// Whether its cells name other applications. Only such a role may have several columns.
     pub fn is_dependency(self) -> bool {
         matches!(self, Self::Needs | Self::NeededBy)
-    }
-}
-
-impl Qualifier {
-    pub fn is_subject(self) -> bool {
-        matches!(self, Self::Subject | Self::System | Self::Capability)
-    }
-
-    pub fn is_adjective(self) -> bool {
-        matches!(self, Self::Adjective | Self::System | Self::Business | Self::Data | Self::Hard | Self::Upstream)
-    }
-
-    pub fn is_wish(self) -> bool {
-        matches!(self, Self::Wish | Self::Demand)
-    }
-
-    pub fn is_fact(self) -> bool {
-        matches!(self, Self::Fact | Self::Measured | Self::Capability)
-    }
-
-    /// Whether it may stand anywhere in a usual header.
-    pub fn is_extra(self) -> bool {
-        let is_filler = matches!(self, Self::Filler | Self::Conjunction | Self::Total | Self::Maximum);
-        is_filler || self.is_wish() || self.is_fact() || matches!(self, Self::Thousands | Self::Millions)
     }
 }

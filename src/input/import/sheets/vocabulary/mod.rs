@@ -7,6 +7,7 @@ pub(super) mod headers;
 pub(super) mod names;
 pub(super) mod protections;
 pub(super) mod sites;
+pub(super) mod stems;
 
 use std::collections::HashMap;
 use std::sync::OnceLock;

@@ -1,0 +1,69 @@
+//! Joins a table that has the names or the IDs of a list, such as a sheet of tests, to that list.
+
+use super::columns::{Choices, Columns};
+use super::names::key;
+use super::reading::{self, Context};
+use super::roles::{Role, stems};
+use super::sheet::{Row, Sheet, row_text};
+use super::vocabulary::stems::Stem;
+use crate::import::warnings::{Warnings, label};
+use crate::tabular::{File, HeaderCandidate, cell, find_header};
+use csv::StringRecord;
+use std::collections::HashMap;
+
+/// Whether the title of a sheet says that its applications are no longer in use.
+pub(super) fn is_retired(file: File) -> bool {
+    file.part.is_some() && stems(file.title()).has(Stem::Retired)
+}
+
+/// Reads a table in which more than half of a column are applications of the lists. None if it has no such column, or no
+/// other that matters.
+pub(super) fn join<'d>(
+    file: File<'d>,
+    lists: &[&Sheet],
+    choices: &Choices,
+    warnings: &mut Warnings,
+) -> Option<Sheet<'d>> {
+    if choices.options.ignored.contains(&label(file.title())) {
+        return None;
+    }
+    let mut names = HashMap::new();
+    for list in lists.iter().filter(|list| list.is_list()) {
+        for column in list.id_column().into_iter().chain(list.columns.first(Role::Name)) {
+            names.extend(list.rows.iter().map(|row| (key(cell(&row.cells, column)), list.text(row, Role::Name))));
+        }
+    }
+    names.remove("");
+    let HeaderCandidate { layout, names: header, .. } = find_header(file, &|_| None)?;
+    let mut rows = Vec::new();
+    let mut add = |cells: &StringRecord, at| {
+        rows.push(Row::new(cells.clone(), at));
+        Ok(true)
+    };
+    layout.rows(file, layout.body, &mut add).ok()?;
+    let name_in = |row: &Row, column: usize| names.get(&key(cell(&row.cells, column))).copied();
+    let has_names = |column: &usize| 2 * rows.iter().filter(|row| name_in(row, *column).is_some()).count() > rows.len();
+    let column = (0..header.len()).find(has_names)?;
+
+    let mut sheet = Sheet::new(file, header, layout.header, Columns::of_names(column), Vec::new(), layout.separator);
+    sheet.is_joined = true;
+    let mut unlisted = Vec::new();
+    for mut row in rows {
+        if let Some(name) = name_in(&row, column) {
+            row.set(column, name);
+            sheet.rows.push(row);
+        } else {
+            unlisted.push(file.locate(row.at));
+            sheet.unread_rows.extend(row_text(&row.cells));
+        }
+    }
+    reading::read(&mut sheet, &Context::of(lists.iter().copied()), choices);
+    let matters = |role: Role| role != Role::Name && !role.is_record();
+    if !sheet.columns.roles().any(matters) && sheet.columns.asked.is_empty() {
+        return None;
+    }
+    for place in unlisted {
+        warnings.add("these rows name no application of the list, and were left out", &place);
+    }
+    Some(sheet)
+}

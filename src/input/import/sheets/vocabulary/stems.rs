@@ -1,0 +1,260 @@
+//! The stems from which the role of a column and the meaning of a protection are proposed, in English, German, French,
+//! Spanish and Italian. A proposal gives no color until the user confirms it, so a stem may be wrong at times.
+
+use super::Vocabulary;
+use super::headers::Role;
+use Stem::*;
+use unicode_normalization::UnicodeNormalization;
+
+/// What a single word suggests.
+#[derive(Clone, Copy, PartialEq)]
+pub(in crate::import::sheets) enum Stem {
+    Subject,
+    /// It may stand beside a subject.
+    Adjective,
+    Id,
+    Tier,
+    Order,
+    Rto,
+    Rpo,
+    /// A maximum tolerable downtime, which is both a downtime and a target.
+    Mtd,
+    Recovery,
+    Failover,
+    Downtime,
+    Loss,
+    Point,
+    Time,
+    Target,
+    Estimate,
+    Test,
+    Date,
+    Outcome,
+    Method,
+    Backup,
+    /// It may be a backup or a replica.
+    Duplicate,
+    Replica,
+    Log,
+    Frequency,
+    Lag,
+    Active,
+    Passive,
+    Denial,
+    Depends,
+    Callers,
+    Used,
+    By,
+    Site,
+    Secondary,
+    Offsite,
+    Owner,
+    Team,
+    Size,
+    Memory,
+    Users,
+    /// Its column is about something that hadr does not simulate.
+    Remark,
+    /// The rows of its sheet are no longer in use.
+    Retired,
+    /// It changes no meaning.
+    Filler,
+}
+
+/// Without accents. One that ends with `-` also matches the beginning of a word.
+static STEMS: Vocabulary<Stem> = Vocabulary::new(&[
+    (
+        Subject,
+        "app, apps, applica-, applikation-, aplicaci-, anwendung-, system-, sistem-, service, services, servicio-, \
+        servizi-, dienst, workload-, component-, komponent-, composant-, asset-, function-, process-, proces-, \
+        prozess-, activit-, resource-, database-, datastore-, store, item, ci, software, logiciel-, name, nom, \
+        nombre, nome, bezeichnung",
+    ),
+    (
+        Adjective,
+        "it, business, critical, key, core, main, primary, technical, information, technology, infrastructure, \
+        configuration, data, or, du, del, della",
+    ),
+    (Id, "id, ref, code, identif-, kennung"),
+    (
+        Tier,
+        "tier-, priorit-, priorid-, criticalit-, criticit-, criticid-, kritikal-, categor-, kategorie-, class-, \
+        clase, clasific-, klasse, importan-, level, nivel, niveau, livello, stufe, phase, wave",
+    ),
+    (Order, "order, sequence, seq, rank, reihenfolge, ordre, orden, ordine"),
+    (Rto, "rto, rtos"),
+    (Rpo, "rpo, rpos, pdma"),
+    (Mtd, "mtd, mtpd, mtpod, mao, mto, mta, dima, dmia"),
+    (
+        Recovery,
+        "recover-, restor-, rebuild-, resum-, wiederherstell-, wiederanlauf-, reprise, retabliss-, restaur-, \
+        recuper-, restablec-, ripristin-",
+    ),
+    (Failover, "failover, switchover, umschalt-, bascul-, conmutacion"),
+    (
+        Downtime,
+        "downtime, outage-, disruption-, unavailab-, ausfall-, interrup-, indisponib-, arret, inactividad, \
+        interruzione, fermo",
+    ),
+    (Loss, "loss, lost, verlust, perte, perdida, perdita"),
+    (Point, "point, punkt, punto"),
+    (Time, "time, times, duration, effort, took, zeit, dauer, temps, duree, delai, tiempo, duracion, tempo, durata"),
+    (
+        Target,
+        "target-, objective-, goal-, requir-, desired, agreed, approved, committed, proposed, planned, acceptable, \
+        toler-, tollera-, allow-, max, maxim-, massim-, sla, soll, ziel-, gefordert-, zulassig-, cible, objectif-, \
+        admis-, objetivo-, requerid-, obiettiv-, richiest-",
+    ),
+    (
+        Estimate,
+        "est, estim-, expected, current-, achievable, capability, existing, today, typical, geschatzt-, prevu, \
+        prevue, previst-, stimat-",
+    ),
+    (
+        Test,
+        "test-, actual-, achieved, attained, measured, observed, drill-, exercise-, rta, ist, gemessen-, ubung-, \
+        mesure-, reel, reelle, essai-, exercice-, medid-, real, prueba-, simulacro-, misurat-, effettiv-, prova",
+    ),
+    (Date, "date, last, when, datum, letzt-, dernier-, fecha, ultim-"),
+    (Outcome, "result-, outcome, ergebnis, risultat-, esito"),
+    (
+        Method,
+        "method-, strateg-, solution-, approach, protect-, resilien-, mechanism-, pattern, konzept, verfahren, \
+        losung, absicherung, estrategia-, metod-, solucion-, protecci-, soluzion-, protezion-",
+    ),
+    (Backup, "backup-, tape, tapes, sicherung-, sauvegard-, respaldo-, cinta, cintas, nastro"),
+    (Duplicate, "copy, copies, copied, kopie, copie, copia, copias"),
+    (Replica, "replica-, replika-, replique-, mirror-, spiegel-, georedundan-, geo"),
+    (Log, "log, logs, tlog, wal, binlog, journal"),
+    (
+        Frequency,
+        "frequen-, frecuen-, interval-, schedule-, cadence, cycle, every, periodic-, haufigkeit, turnus, zyklus, \
+        rhythmus",
+    ),
+    (Lag, "lag, verzug, retraso, ritardo"),
+    (Active, "active, aktiv, actif, activo, attivo"),
+    (Passive, "passive, passiv, passif, pasivo, passivo"),
+    (Denial, "no, not, without, kein, keine, ohne, sans, pas, aucune, sin, senza, nessun, nessuna"),
+    (Depends, "depend-, needs, requires, relies, prerequisite-, predecessor-, upstream, after, abhang-, dipend-"),
+    (Callers, "dependents, consumers, callers, supports"),
+    (Used, "used, needed, called, consumed"),
+    (By, "by"),
+    (
+        Site,
+        "site, sites, location-, datacent-, center, centre, dc, region, hosting, hosted, standort-, rechenzentrum, \
+        emplacement, sede, ubicacion, centro, cpd, sito",
+    ),
+    (
+        Secondary,
+        "dr, disaster, secondar-, standby, alternat-, ausweich-, notfall-, secours, repli, secundari-, contingencia",
+    ),
+    (Offsite, "offsite"),
+    (Owner, "owner-, verantwortlich-, responsab-, proprietaire, propietario"),
+    (Team, "team, teams, equipe, equipo, squadra"),
+    (Size, "size, volume, volumen, storage, disk, groesse, taille, tamano, dimensione"),
+    (Memory, "ram, memory, memoire, memoria, arbeitsspeicher"),
+    (Users, "users, benutzer, utilisateurs, usuarios, utenti"),
+    (
+        Remark,
+        "comment-, note, notes, remark-, descri-, finding-, verdict, cost-, per, retention, retained, window, \
+        review-, next, downstream, bemerkung-, beschreibung-, aufbewahrung-, remarque-, observaci-, comentario-, \
+        notas, retencion, osservazion-",
+    ),
+    (
+        Retired,
+        "retired, decommission-, obsolet-, archive, archived, removed, former, stillgelegt-, abgeschaltet-, \
+        ausgemustert-, retires, retirees, retirad-, bajas, dismess-",
+    ),
+    (Filler, "from, and, the, redundant, redundancy, aus, vom, von, de, depuis, desde, seguridad, da, di"),
+]);
+
+/// The roles that are no recovery time and no data loss, each with the stems that its header needs. The earlier is the
+/// likelier.
+pub(in crate::import::sheets) const BEFORE_TIMES: &[(Role, &[Stem])] = &[
+    (Role::TestResult, &[Outcome]),
+    (Role::NeededBy, &[Callers]),
+    (Role::NeededBy, &[Used, By]),
+    (Role::Needs, &[Depends]),
+    (Role::TeamSize, &[Team, Size]),
+    (Role::Team, &[Team]),
+    (Role::Owner, &[Owner]),
+    (Role::BackupSite, &[Backup, Site]),
+    (Role::BackupSite, &[Offsite]),
+    (Role::BackupSite, &[Backup, Target]),
+    (Role::RecoverySite, &[Secondary, Site]),
+    (Role::RecoverySite, &[Recovery, Site]),
+    (Role::RecoverySite, &[Failover, Site]),
+    (Role::RecoverySite, &[Replica, Site]),
+    (Role::Site, &[Site]),
+    (Role::LogInterval, &[Log, Backup]),
+    (Role::LogInterval, &[Log, Frequency]),
+    (Role::LogInterval, &[Point, Time, Recovery]),
+    (Role::Lag, &[Lag]),
+    (Role::CopyInterval, &[Backup, Replica, Frequency]),
+    (Role::Lag, &[Replica, Frequency]),
+    (Role::BackupInterval, &[Backup, Frequency]),
+    (Role::CopyInterval, &[Duplicate, Frequency]),
+    (Role::Memory, &[Memory]),
+    (Role::DataSize, &[Size]),
+    (Role::Users, &[Users]),
+    (Role::Order, &[Order]),
+    (Role::Tier, &[Tier]),
+    (Role::Protection, &[Method]),
+];
+
+/// The roles that are less likely than a time.
+pub(in crate::import::sheets) const AFTER_TIMES: &[(Role, &[Stem])] = &[
+    (Role::TestDate, &[Test, Date]),
+    (Role::TestResult, &[Test]),
+    (Role::Protection, &[Backup]),
+    (Role::Protection, &[Replica]),
+    (Role::Protection, &[Secondary]),
+    (Role::Protection, &[Recovery]),
+    (Role::Id, &[Id]),
+    (Role::Name, &[Subject]),
+];
+
+/// What the words of a text suggest.
+pub(in crate::import::sheets) struct Stems {
+    found: Vec<Stem>,
+    /// The number of words without a stem.
+    pub unknown: usize,
+}
+
+impl Stems {
+    /// The words are in lower case. A compound such as `Datenverlust` has a stem at its beginning, its end, or both.
+    pub fn of(words: &[String]) -> Self {
+        /// The fewest letters of a stem within a word.
+        const SHORTEST: usize = 4;
+        let mut stems = Self { found: Vec::new(), unknown: 0 };
+        for word in words {
+            let word: String = word.nfd().filter(char::is_ascii_alphanumeric).collect();
+            let at_start = |length: &usize| Some((STEMS.get(&format!("{}-", &word[..*length]))?, *length));
+            let whole = STEMS.get(&word).map(|stem| (stem, word.len()));
+            let first = whole.or_else(|| (SHORTEST..=word.len()).rev().find_map(|length| at_start(&length)));
+            let rest = first.map_or(SHORTEST, |(_, length)| length)..=word.len().saturating_sub(SHORTEST);
+            let mut ends = rest.map(|start| &word[start..]);
+            let last = ends.find_map(|end| STEMS.get(end).or_else(|| STEMS.get(&format!("{end}-"))));
+            stems.found.extend(first.map(|(stem, _)| stem).into_iter().chain(last));
+            stems.unknown += usize::from(first.is_none() && last.is_none());
+        }
+        stems
+    }
+
+    pub fn has(&self, stem: Stem) -> bool {
+        self.found.contains(&stem)
+    }
+
+    pub fn has_any(&self, stems: &[Stem]) -> bool {
+        stems.iter().any(|stem| self.has(*stem))
+    }
+
+    pub fn count(&self, stem: Stem) -> usize {
+        self.found.iter().filter(|other| **other == stem).count()
+    }
+
+    /// Whether each word has a stem, and each stem is among these.
+    pub fn are_among(&self, stems: &[Stem]) -> bool {
+        self.unknown == 0 && self.found.iter().all(|stem| stems.contains(stem))
+    }
+}

@@ -1,0 +1,257 @@
+//! Any register is read by proposals, which give no color until one step confirms them.
+//!
+//! The three registers in `readings` are invented. Each of their misses follows without a guess: an application is back
+//! after its slowest dependency and its own work, or after the time of its latest test, and loses the interval of its
+//! copy. Every other row meets its targets with the delay of 90 min and two people.
+
+use super::support::{Results, assert_entry, assert_warns, confirm, doubts, path, sheet, study, unread};
+use crate::support::{assert_omits, assert_says, hadr_in, temp_dir};
+use hadr::import::{Imported, Options, import_with};
+use hadr::results::Held;
+use hadr_input::import::{add_kept_choices, import_in_page, survey};
+use hadr_results::estate::ApplicationState::{self, Amber, Green, Red};
+use std::collections::BTreeSet;
+use std::fs;
+
+const UNIVERSITY: [&str; 7] = [
+    "Clearing Hotline",    // Telephony 5 h + 30 min, against 2 h
+    "Moodle",              // Single Sign-On 20 min + 12 h, against 4 h
+    "Exam Scheduling",     // 12 h 20 for Moodle, against 8 h
+    "Research Data Store", // 5 days, against 3
+    "Door Access Control", // no copy
+    "Online Payments",     // hourly, against 15 min
+    "Alumni CRM",          // weekly, against 24 h
+];
+const INSURER: [&str; 7] = [
+    "Asistencia en carretera", // 3 h + 30 min, against 2 h
+    "Autorizaciones médicas",  // 8 h + 30 min, against 4 h
+    "Detección de fraude",     // 1 h 15 + 10 h, against 8 h
+    "Firma electrónica",       // no copy
+    "Pasarela de cobros",      // hourly, against 15 min
+    "Recibos y remesas",       // daily, against 4 h
+    "Informes de solvencia",   // weekly, against 24 h
+];
+const FREIGHT: [&str; 7] = [
+    "Customs Filing",    // 6 h 15 + 30 min, against 4 h
+    "Gate Control",      // 15 min + 3 h, against 2 h
+    "Freight Billing",   // 31 h in a test, against 24 h
+    "Payroll",           // 76 h in a test, against 72 h
+    "Shipment Tracking", // hourly, against 15 min
+    "Yard Management",   // daily, against 4 h
+    "Fleet Maintenance", // weekly, against 48 h
+];
+/// `a` needs 9 h of its 4 h, and `b` is back after 2.5 h.
+const SMALL: &str = "Name,RTO,Est. Recovery (hrs),Comments\na,4 h,9,old\nb,8 h,1,new";
+
+fn confirmed(list: &str) -> Imported {
+    confirm(&[("a.csv", list.as_bytes())], Options::default())
+}
+
+fn with_state(results: &Results, state: ApplicationState) -> BTreeSet<&str> {
+    results.0.iter().filter(|one| one.state == state).map(|one| one.label()).collect()
+}
+
+/// The role of each column of the first table. A `?` marks a proposed one, and a `!` an asked one.
+fn reading(list: &str) -> String {
+    let survey = survey(&[("a.csv", list.as_bytes())], &Options::default());
+    let mut words = Vec::new();
+    for column in survey["tables"][0]["columns"].as_array().unwrap() {
+        let mark = column["status"].as_str().map_or("", |status| if status == "asked" { "!" } else { "?" });
+        words.push(format!("{}{mark}", column["role"].as_str().unwrap_or("-")));
+    }
+    words.join(" ")
+}
+
+/// Each table is its heading and its rows, with commas between the cells.
+fn page(tables: &[(&str, &str)]) -> String {
+    let mut text = String::new();
+    for (heading, table) in tables {
+        let rows = table.replacen('\n', "\n-,-\n", 1).replace(',', "|").replace('\n', "|\n|");
+        text += &format!("## {heading}\n|{rows}|\n\n");
+    }
+    text
+}
+
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn after_the_one_step_the_true_misses_are_red_and_no_other_row() {
+    for (name, misses) in [("university.csv", UNIVERSITY), ("aseguradora.csv", INSURER), ("freight.xlsx", FREIGHT)] {
+        let bytes = fs::read(path(&format!("readings/{name}"))).unwrap();
+        let files = [(name, &bytes[..])];
+        let mut options = Options::default();
+        // A denial is never confirmed by the step.
+        options.values.extend((misses == INSURER).then(|| ("protection".into(), "Sin respaldo".into(), "none".into())));
+        let open = Results::of(&import_with(&files, &options).unwrap());
+        assert!(with_state(&open, Red).is_empty() && with_state(&open, Green).is_empty(), "{name}");
+        let likely = open.0.iter().take_while(|one| one.is_likely_miss());
+        assert_eq!(BTreeSet::from_iter(likely.map(|one| one.label())), BTreeSet::from(misses), "{name}");
+        assert_eq!(with_state(&Results::of(&confirm(&files, options)), Red), BTreeSet::from(misses), "{name}");
+    }
+}
+
+#[test]
+fn a_proposal_gives_no_color_until_its_code_confirms_it() {
+    let folder = temp_dir();
+    let save = |list: &str| fs::write(folder.path().join("a.csv"), list).unwrap();
+    let hadr = |line: &str| hadr_in(folder.path(), line);
+    save(SMALL);
+    let code = &unread(&sheet(SMALL), "confirm")[0];
+    let open = hadr("run a.csv").exits(5);
+    assert_says(&open.stdout, &["UNCONFIRMED: ", "1 of 2 applications misses its targets as read", "FAIL? a 10 h 30"]);
+    assert_omits(&open.stdout, &["PASS"]);
+    assert_says(&open.stderr, &["Work to recover Est. Recovery (hrs)? 9", "Left over: `Comments`", code]);
+    assert_says(&hadr("run a.csv --ignore-rest").exits(5).stderr, &[code]);
+    assert_says(&hadr(&format!("run a.csv --confirm {code}")).exits(4).stdout, &["FAIL a 10 h 30", "PASS b 2 h 30"]);
+
+    let saved = hadr(&format!("import a.csv --confirm {code}")).exits(0).stdout;
+    assert_says(&saved, &["[recovery, \"Est. Recovery (hrs)\"]", "ignored: [Comments]"]);
+    let mut options = Options::default();
+    add_kept_choices(&mut options, "s.yaml", saved.as_bytes()).unwrap();
+    assert_eq!(import_with(&[("a.csv", SMALL.as_bytes())], &options).unwrap().scenario, saved);
+
+    assert_eq!(&unread(&sheet(&format!("{SMALL}\nc,9 h,2,")), "confirm")[0], code);
+    save(&SMALL.replace("Comments", "Notes"));
+    assert_says(&hadr(&format!("run a.csv --confirm {code}")).exits(5).stderr, &["belongs to another reading"]);
+}
+
+#[test]
+fn a_left_over_column_qualifies_only_passes() {
+    let results = Results::of(&sheet(&SMALL.replace("Est. Recovery", "Recovery")));
+    assert_eq!(["a", "b"].map(|name| results.get(name).state), [Red, Amber]);
+}
+
+#[test]
+fn the_headers_of_the_manual_are_known() {
+    for (headers, cell) in [
+        ("Tier;Priority;Criticality;Phase;Order;Criticality (5 = highest);Priorité;Users;Users (thousands)", "2"),
+        ("RTO;RPO;Acceptable data loss;Recovery;Restore time;Failover time;Recovery time (estimate)", "1 h"),
+        ("Lag;Replication lag;Backup interval;Backup frequency;Log backups;WAL archiving;RTO objetivo", "1 h"),
+        ("Actual RTO;Actual RPO;Current RPO;Measured RTO (from the disaster);Actual RTO (only the work)", "1 h"),
+        ("RAM;Memory;Data size;Storage (GB)", "1 GB"),
+        ("Depends on;Dependency 2;Used by;Required by;Abhängig von", "b"),
+        ("Protection;DR method;Strategy", "backup"),
+        ("PITR;Test result", "yes"),
+        ("Primary site;DR site;Backup location;Recovery team;Support group;Owner;Business owner;App ID", "York"),
+        ("Team size;Loss per hour;Downtime cost (£/h);Availability target;Last DR test;CI number", "2"),
+    ] {
+        for header in headers.split(';') {
+            let read = reading(&format!("Asset,Dependencies,{header}\na,,{cell}\nb,,"));
+            assert!(!read.contains(['?', '!']) && !read.ends_with('-'), "{header}: {read}");
+        }
+    }
+    assert_eq!(reading("Name,Tier,Recovery sequence\na,1,2"), "name tier order");
+}
+
+#[test]
+fn only_a_word_gives_a_time_its_standing() {
+    for (headers, cells, expected) in [
+        ("Max. Ausfallzeit,Wiederanlaufdauer", "4 h,1 h", "rto? recovery?"),
+        ("Tier,Recovery hours needed", "1,1 h", "tier -!"),
+        ("Downtime,Data loss", "4 h,1 h", "rto! rpo!"),
+        ("RTO,MTD", "4 h,9 h", "rto -"),
+        ("RTO,Longest outage", "4 h,9 h", "rto -!"),
+        ("RTO,Agreed recovery time", "4 h,9 h", "rto -!"),
+        ("RTO,Target tested recovery", "4 h,9 h", "rto -!"),
+        ("RTO,Back by", "4 h,9 h", "rto -!"),
+        ("RTO,Alpha", "4 h,24 h", "rto -!"),
+        ("RTO,Retention", "4 h,30 days", "rto -"),
+        ("RTO,RTO actual", "4 h,9 h", "rto -!"),
+        ("RTO,RTO actual,Resultado", "4 h,9 h,fallido", "rto test-recovery-time? test-result?"),
+        ("RTO,Test frequency,Test result", "4 h,monthly,pass", "rto - test-result"),
+        ("RTO,Achievable RTO", "4 h,9 h", "rto current-rto?"),
+        ("Tier,RTO afgesproken", "1,vier uur", "tier rto?"),
+    ] {
+        assert_eq!(reading(&format!("Name,{headers}\na,{cells}")), format!("name {expected}"), "{headers}");
+    }
+}
+
+#[test]
+fn cells_alone_propose_all_but_times() {
+    let list = "Wat,RTO,A,B,C,D,E\nerp,4 h,Gold,Replication,Hourly,,1 h\ncrm,9 h,Silver,Backup,Daily,erp,2 h";
+    assert_eq!(reading(list), "name? rto tier? protection? copy-interval? needs? -!");
+}
+
+#[test]
+fn only_a_choice_answers_an_asked_column() {
+    let list = "Name,Downtime,Recovery\na,4 h,9 h";
+    let mut options = Options::default();
+    options.ignores_rest = true;
+    let import = |options: &Options| import_with(&[("a.csv", list.as_bytes())], options).unwrap();
+    let open = import(&options);
+    assert!(Results::of(&open).get("a").is_likely_miss() && unread(&open, "confirm").is_empty());
+    options.confirm = survey(&[("a.csv", list.as_bytes())], &options)["proposal"]["code"].as_str().map(String::from);
+    assert_eq!(unread(&import(&options), "asked"), ["Downtime"]);
+    options.columns = vec![("rto".into(), "Downtime".into())];
+    assert_eq!(Results::of(&import(&options)).get("a").state, Red);
+}
+
+#[test]
+fn a_column_that_a_plan_has_ignored_gets_no_proposal() {
+    let mut options = Options::default();
+    options.ignored = vec!["Est. Recovery (hrs)".into(), "Comments".into()];
+    let imported = import_with(&[("a.csv", SMALL.as_bytes())], &options).unwrap();
+    assert!(imported.unread.is_empty());
+    assert_warns(&imported, "the work to recover these is guessed");
+}
+
+#[test]
+fn the_protection_of_a_row_decides_what_its_frequency_means() {
+    let list = |header| format!("Name,RPO,Protection,{header}\na,9 h,Replication,Hourly\nb,9 h,Backup,Every 4 hours");
+    let proposed = confirmed(&list("Data copy interval"));
+    assert_entry(&proposed, "a", &["lag: 1 h"]);
+    assert_entry(&proposed, "b", &["every: 4 h"]);
+    assert_entry(&sheet(&list("Backup frequency")), "a", &["every: 1 h"]);
+}
+
+#[test]
+fn the_step_confirms_proposed_meanings_but_no_denial_and_no_unclear_cell() {
+    let list = "Name,RPO,Estrategia\na,1 h,Activo-activo\nb,9 h,Restauración de copia\nc,9 h,Sin respaldo\nd,9 h,Acme";
+    assert_says(&sheet(list).unread.join("\n"), &["`Restauración de copia` means: backup?", "then: `Acme` (1 row)"]);
+    let imported = confirmed(list);
+    assert_entry(&imported, "a", &["witness: managed"]);
+    let open = [
+        "d: `Acme` under `Estrategia` is unclear, and counts as empty",
+        "c: `Sin respaldo` under `Estrategia` is taken for `none`",
+    ];
+    assert_eq!(doubts(&imported), open);
+    assert_says(&imported.scenario, &["protection:Sin respaldo=none"]);
+}
+
+#[test]
+fn a_table_with_the_ids_of_the_list_is_joined_and_its_latest_test_counts() {
+    let list = "ID,Name,RTO,Recovery\nA1,erp,9 h,1 h\nA2,crm,9 h,1 h\nA3,hr,9 h,1 h";
+    let tests = "When,Item,Duration achieved,Outcome\n2026-03-01,A1,2 h,Pass\n2026-09-01,A1,12 h,Fail\n\
+        2026-09-01,A2,1 h,Pass\n2026-03-01,A2,30 h,Fail\n2026-03-01,B7,30 h,Fail";
+    let retired = "Name,RTO,Recovery\nfax,1 h,9 h";
+    let text = page(&[("Register", list), ("Exercises", tests), ("Links", "One,Other\nhr,crm"), ("Retired", retired)]);
+    let files = [("p.md", text.as_bytes())];
+    let open = study(&import_with(&files, &Options::default()).unwrap(), "");
+    assert!(open.objectives.iter().all(|objective| objective.verdict == Held::Undecided));
+
+    let imported = confirm(&files, Options::default());
+    let results = Results::of(&imported);
+    assert_eq!((results.0.len(), with_state(&results, Red)), (3, BTreeSet::from(["erp"])));
+    assert!(!results.get("crm").has_failed_test());
+    assert_entry(&imported, "hr", &["needs: [crm]"]);
+    assert_warns(&imported, "only the latest counts: crm, erp");
+    assert_says(&imported.scenario, &["B7 | 30 h | Fail"]);
+}
+
+#[test]
+fn tests_in_a_file_of_their_own_are_joined_and_a_failure_without_a_date_is_a_question() {
+    let [list, tests] = ["Name,RTO,Recovery\nerp,9 h,1 h", "Name,Test result\nerp,Pass\nerp,Fail"].map(str::as_bytes);
+    let imported = import_with(&[("a.csv", list), ("b.csv", tests)], &Options::default()).unwrap();
+    assert_eq!(doubts(&imported), ["erp: `Fail` under `Test result` differs from an earlier row"]);
+}
+
+#[test]
+fn a_renamed_sheet_or_row_leaves_the_other_choices_of_a_plan() {
+    let text = page(&[("Apps 2027", "Name,Deadline,Needs\nSAP HANA,4 h,\ncrm,4 h,ERP\nhr,4 h,Sales")]);
+    let mut options = Options::default();
+    options.sheets = vec!["Apps 2026".into()];
+    options.columns = vec![("rto".into(), "Deadline".into())];
+    options.values =
+        [("ERP", "SAP"), ("Sales", "crm")].map(|(text, row)| ("needs".into(), text.into(), row.into())).to_vec();
+    let kept = import_in_page(&[("p.md", text.as_bytes())], &options).err().unwrap().still_valid.unwrap();
+    assert_eq!((kept.sheets.len(), kept.columns, &kept.values[..]), (0, options.columns, &options.values[1..]));
+}
