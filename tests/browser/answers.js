@@ -218,17 +218,17 @@ Total,,,
 test("a register is read through one question, and each press and entry counts once", (context) =>
   inServer("register.xlsx", REGISTER, async (page) => {
     const message = page.locator(".message");
-    const unread = estate(page).getByRole("region", { name: "Not read" });
+    const unread = estate(page).getByRole("group", { name: "Reading" });
 
-    await context.test("the unread columns have samples, and offer first what the list lacks", async () => {
+    await context.test("the asked columns have samples and a menu of roles", async () => {
       await shows(estate(page).locator(".overall"), "recovery times are not judged");
-      await shows(unread, /Back by.*4 h · 6 h.*Ignore the rest$/);
-      assert.equal(await unread.getByLabel("Read Back by as").locator("option").nth(1).innerText(), "RTO");
+      await shows(unread, /Back by.*4 h · 6 h.*This is right$/);
+      assert.ok(await unread.getByRole("button", { name: "This is right" }).isDisabled());
       await unread.getByLabel("Read Back by as").selectOption("rto");
       await unread.getByLabel("Read Back by as").waitFor({ state: "detached" });
       await unread.getByLabel("Read Effort (hours) as").selectOption("recovery");
       await shows(estate(page).locator(".overall"), /of 30 applications (is|are) late/);
-      await page.getByRole("region", { name: "Not read" }).waitFor({ state: "detached" });
+      await page.getByRole("group", { name: "Reading" }).waitFor({ state: "detached" });
     });
 
     await context.test("the figures are in view at 1024 pixels", async () => {

@@ -66,7 +66,8 @@ for (const [host, inHost] of Object.entries(HOSTS)) {
       await page.getByLabel("Parallel recoveries in Recovery Teams").selectOption("People in the team");
       await page.getByLabel("Meaning of Actual Recovery").selectOption("only the work");
       await shows(page.locator(".import-bar"), "Check what hadr understood");
-      await press(page.locator(".importing"), "Ignore the rest");
+      await press(page.locator(".importing"), "This is right");
+      await page.locator(".importing .reading").waitFor({ state: "detached" });
       await press(page, "Simulate");
       await enter(page, DELAY, "0 min");
       await shows(estate(page).locator(".overall"), "6 of 35 applications are late");
@@ -102,6 +103,8 @@ for (const [host, inHost] of Object.entries(HOSTS)) {
         await useFont(page, font);
         await showImport(page);
         await assertLegible(page);
+        await press(page.locator(".importing"), "This is right");
+        await page.locator(".importing .reading").waitFor({ state: "detached" });
         await press(page, "Simulate");
         await shows(estate(page), "Questions");
         await assertLegible(page);
@@ -205,17 +208,59 @@ test("a list without a known header opens the import screen", () =>
 test("a list without a known target opens the import screen, which covers the table", () =>
   inServer("list.csv", LIST.replace("RTO,RPO", "Alpha,Beta"), async (page) => {
     await shows(page.locator(".import-bar"), "Check what hadr understood");
-    await shows(page.locator(".importing .unread"), /Alpha.*3\.5 h.*Beta/);
+    await shows(page.locator(".importing .reading"), "what these times are: “Alpha”, “Beta”");
+    assert.ok(await page.locator(".importing").getByRole("button", { name: "This is right" }).isDisabled());
     await page.locator("#replay table.rows").waitFor({ state: "attached" });
     assert.ok(await page.locator("#replay table.rows").isHidden());
   }));
 
-test("the first screen says what was not read, and the replay has the titles", () =>
+test("the first screen says what is unconfirmed, and the replay has the titles", () =>
   inServer("list.csv", LIST.replace("RPO", "Beta").replace("Orders", "SAP FI/CO"), async (page) => {
-    await shows(estate(page).locator(".tally"), "Not read: the column “Beta”");
+    await shows(estate(page).locator(".tally"), "Unconfirmed: the reading of the column “Beta”");
     await press(page, "Replay");
     await shows(page.locator('.card[data-service="SAP FI-CO"] .head').first(), "SAP FI/CO");
     assert.doesNotMatch((await page.locator(".card").allTextContents()).join(), /FI-CO/);
+  }));
+
+test("one button confirms a proposed reading", () =>
+  inServer("list.csv", "Name,RTO,Est. Recovery (hrs)\nerp,4 h,9\ncrm,8 h,1\n", async (page) => {
+    await shows(row(page, "erp"), "FAIL?");
+    await shows(row(page, "crm"), "UNPROVEN");
+    assert.equal(await estate(page).getByLabel("Read Est. Recovery (hrs) as").inputValue(), "recovery");
+    await press(estate(page), "This is right");
+    await shows(row(page, "crm"), "PASS");
+    await shows(estate(page).locator(".overall"), "1 of 2 applications is late");
+  }));
+
+test("a choice is kept if the next is made while the list is read", () =>
+  inServer("list.csv", "Name,RTO,Protection\nerp,4 h,Acme\ncrm,8 h,Zeta\n", async (page) => {
+    await press(page, "Check the import");
+    await page.getByLabel("Meaning of Acme").waitFor();
+    await page.evaluate(() => {
+      for (const select of document.querySelectorAll(/** @type {"select"} */ (".meanings select"))) {
+        select.value = "stateless";
+        select.dispatchEvent(new Event("change"));
+      }
+    });
+    await shows(page.locator(".account"), /`Acme` \(1\): stateless\s+`Zeta` \(1\): stateless/);
+  }));
+
+test("a saved plan whose row was renamed opens the import screen with its other choices", () =>
+  inServer("list.csv", "Name,RTO,Needs\nSAP,4 h,\ncrm,8 h,ERP\nhr,8 h,Sales\n", async (page, { file }) => {
+    await press(page, "Check the import");
+    await page.getByLabel("Meaning of ERP").selectOption("SAP");
+    await page.getByLabel("Meaning of Sales").selectOption("crm");
+    await shows(page.locator(".account"), /`ERP`: SAP\s+`Sales`: crm/);
+    await press(page, "Simulate");
+    await page.locator("#screen").waitFor({ state: "detached" });
+    const saved = readFileSync(await savedBy(page, () => press(page, "Save")));
+    await inServer("list.csv", readFileSync(file, "utf8").replace("SAP", "HANA"), async (other) => {
+      await row(other, "HANA").waitFor();
+      await drop(other, "plan.yaml", saved);
+      await shows(other.locator(".account"), /no longer apply.*`SAP` is no meaning.*`Sales`: crm/s);
+      await press(other, "Simulate");
+      await other.locator("#screen").waitFor({ state: "detached" });
+    });
   }));
 
 test("two tabs follow each other's changes", () =>

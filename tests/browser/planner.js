@@ -347,7 +347,8 @@ pageTest("a hospital's plan goes to a slide, and to a colleague who updates it",
   await open(page, "hospital.xlsx", HOSPITAL);
   await page.getByLabel("Meaning of Tape backup").selectOption("Yes, that is right");
   await shows(page.locator(".account"), /`Tape backup` \(1\): backup\n/);
-  await press(page, "Ignore the rest");
+  await press(page, "This is right");
+  await page.locator(".importing .reading").waitFor({ state: "detached" });
   await press(page, "Simulate");
   await enter(page, "How far behind is the replica", "5 min");
   await shows(row(page, "Maternity System"), /APP-0\d\d · .* · last test: Fail, 11 h.*failed its test/);

@@ -37,6 +37,7 @@ const SERVED_MODULES: &[&str] = &[
     include_str!("player/screen.js"),
     include_str!("player/change-list.js"),
     include_str!("player/columns.js"),
+    include_str!("player/reading.js"),
     include_str!("player/questions.js"),
     include_str!("player/applications.js"),
     include_str!("player/gallery.js"),

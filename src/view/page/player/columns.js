@@ -12,7 +12,7 @@ import { button, element, labeled } from "./dom.js";
 export function unreadQuestion(survey, choose) {
   const parts = survey.unread?.parts ?? [];
   if (parts.length === 0) return "";
-  const title = element("b", "", "These were not read, and may change any verdict.");
+  const title = element("b", "", "These were not read, and may change any pass.");
   const node = labeled(element("section", "unread", title), "Not read");
   for (const part of parts) {
     const name = element("span", "", `${part.kind === "sheet" ? "Sheet" : "Column"} “${part.name}”`);
@@ -61,13 +61,33 @@ function sheetButton({ name }, { tables }, choose) {
 }
 
 /**
+ * The menu of the roles of a column. That of an asked column shows none, so that choosing any is a change.
+ * @param {Column} column
+ * @param {Column[]} all Those of its table.
+ * @param {Role[]} roles
+ * @param {Choosing} choose
+ */
+export function columnSelect(column, all, roles, choose) {
+  const shown = column.status === "asked" ? null : column.role;
+  const options = roles.map(({ word, label }) => new Option(label, word, false, word === shown));
+  const select = element("select", "", new Option(column.status === "asked" ? "Read as…" : "not read", ""), ...options);
+  select.addEventListener("change", () => {
+    // Without a choice for the column itself, its cells could propose another role.
+    const word = select.value || (column.status ? "ignore" : "");
+    const role = roles.find((one) => one.word === word);
+    choose(({ columns }) => ({ columns: withRole(columns, column, role, all) }));
+  });
+  return select;
+}
+
+/**
  * States all columns of the old and of the new role in a table. An empty name leaves a role without one.
  * @param {Choices["columns"]} chosen
  * @param {Column} column
  * @param {Role | undefined} role
  * @param {Column[]} all Those of its table.
  */
-export function withRole(chosen, column, role, all) {
+function withRole(chosen, column, role, all) {
   let columns = chosen.filter(([, name]) => name !== column.name);
   /** @type {(word: string) => string[]} */
   const others = (word) => all.filter((other) => other !== column && other.role === word).map(({ name }) => name);

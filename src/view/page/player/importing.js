@@ -1,12 +1,13 @@
 // Shows how files were understood, and imports them again after each choice of a sheet, a column or a value.
 
-import { unreadQuestion, withRole } from "./columns.js";
+import { columnSelect, unreadQuestion } from "./columns.js";
 import { button, element, labeled, setText } from "./dom.js";
+import { readingQuestion } from "./reading.js";
 import { reasonOf } from "./requests.js";
 import { problemBox, screen } from "./screen.js";
 import { valueChoices } from "./values.js";
 
-/** @import {Choices, Imported, Plan, Role, Survey, Table} from "./types.js" */
+/** @import {Choices, Choosing, Imported, Plan, Role, Survey, Table} from "./types.js" */
 
 /**
  * @typedef {object} ImportHost
@@ -34,6 +35,10 @@ export class ImportScreen {
     /** Counts the imports, of which only the last is shown. */
     this.turn = 0;
     this.scenario = "";
+    /** Why some choices of the earlier plan were left out. */
+    this.staleness = "";
+    /** @type {Choosing} A control may be older than the latest choice, so it changes the current ones. */
+    this.change = (change) => this.choose(change(this.choices));
     this.tables = element("div", "tables");
     this.account = element("div", "account");
     // They outlast each import, and so stay open.
@@ -82,10 +87,17 @@ export class ImportScreen {
   async read() {
     const turn = ++this.turn;
     this.accept.disabled = true;
+    this.account.querySelector(".reading")?.setAttribute("disabled", "");
     setText(this.headline, "Reading…");
     const survey = { tables: [], roles: [], values: [], names: [] };
+    /** @type {Imported} */
     const imported = await this.host.read(this.choices).catch((error) => ({ error: reasonOf(error), survey }));
-    if (turn === this.turn) this.show(imported);
+    if (turn !== this.turn) return;
+    if (imported.still_valid && !this.isTouched) {
+      this.staleness = `The choices that no longer apply are left out, since ${imported.error}`;
+      this.choices = imported.still_valid;
+      this.read();
+    } else this.show(imported);
   }
 
   /** @param {boolean} isUpdate */
@@ -109,13 +121,14 @@ export class ImportScreen {
       const accept = button("action", () => this.choose(remedy), "Use the likeliest sheets and columns");
       this.account.append(element("h3", "", "Or go on with this file"), element("div", "actions", accept));
     }
-    this.account.append(unreadQuestion(survey, (change) => this.choose(change(this.choices))));
+    if (this.staleness) this.account.append(element("p", "caveat", this.staleness));
+    this.account.append(readingQuestion(survey, this.change), unreadQuestion(survey, this.change));
     const caveats = warnings.map((text) => element("p", "caveat", text));
     const folded = caveats.splice(MOST_WARNINGS);
     if (caveats.length > 0) this.account.append(element("h3", "", "Warnings"), ...caveats);
     this.otherWarnings.replaceChildren(element("summary", "", `${folded.length} more`), ...folded);
     if (folded.length > 0) this.account.append(this.otherWarnings);
-    this.account.append(...valueChoices(survey, this.choices, (changed) => this.choose(changed)));
+    this.account.append(...valueChoices(survey, this.choices, this.change));
     if (notes.length > 0) {
       this.notes.replaceChildren(element("summary", "", "How it was read"), element("pre", "dim", notes.join("\n")));
       this.account.append(this.notes);
@@ -170,8 +183,12 @@ export class ImportScreen {
     const box = labeled(element("input"), `Read the sheet ${sheet}`);
     box.type = "checkbox";
     box.checked = chosen.includes(sheet);
-    const others = chosen.filter((other) => other !== sheet);
-    box.addEventListener("change", () => this.choose({ sheets: box.checked ? [...others, sheet] : others }));
+    box.value = sheet;
+    // The other boxes may have changed since they were drawn.
+    box.addEventListener("change", () => {
+      const checked = this.tables.querySelectorAll(/** @type {"input"} */ (".sheets :checked"));
+      this.choose({ sheets: Array.from(checked, ({ value }) => value) });
+    });
     return element("label", "action", box, ` ${sheet}`);
   }
 
@@ -184,18 +201,11 @@ export class ImportScreen {
     const node = element("table");
     node.insertRow().append(...["column", "read as", "first rows"].map((text) => element("th", "", text)));
     for (const column of columns) {
-      const options = roles.map(({ word, label }) => new Option(label, word, false, word === column.role));
-      const select = labeled(
-        element("select", "", new Option("not read", ""), ...options),
-        `${column.header} in ${title}`,
-      );
-      select.addEventListener("change", () =>
-        this.choose({ columns: withRole(this.choices.columns, column, roles[select.selectedIndex - 1], columns) }),
-      );
+      const select = labeled(columnSelect(column, columns, roles, this.change), `${column.header} in ${title}`);
       const row = node.insertRow();
-      row.className = column.role ? "read" : "";
+      row.className = column.status ? "question" : column.role ? "read" : "";
       const sample = column.cells.map((cell) => cell || "–").join(" · ");
-      row.append(element("td", "", column.header), element("td", "", select), element("td", "dim", sample));
+      row.append(element("td", "", column.status ? `${column.header}?` : column.header), element("td", "", select), element("td", "dim", sample));
     }
     return element("section", "panel sample", element("b", "", title), node);
   }

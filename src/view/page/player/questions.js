@@ -4,6 +4,7 @@ import { conflictQuestion } from "./change-list.js";
 import { unreadQuestion } from "./columns.js";
 import { button, element, labeled } from "./dom.js";
 import { singleButton, valueField } from "./fields.js";
+import { openColumns, readingQuestion } from "./reading.js";
 
 /** @import {Editing, Inputs, Question} from "./types.js" */
 
@@ -58,13 +59,15 @@ export class Questions {
   }
 
   /**
-   * The question on what was not read, if the list is at hand. No scenario has the cells of those columns.
+   * The question on the reading, or on what was not read, if the list is at hand. No scenario has the cells of those columns.
    * @param {Question} question
    */
   withSamples({ kind }) {
     const reading = this.editing?.reading;
-    if (kind !== "unread" || !reading || !this.host.inputs) return "";
-    return unreadQuestion(reading.survey, reading.choose);
+    if (!reading || !this.host.inputs) return "";
+    const { survey, choose } = reading;
+    if (kind === "reading") return readingQuestion(survey, choose, openColumns(survey, choose));
+    return kind === "unread" ? unreadQuestion(survey, choose) : "";
   }
 
   /** @param {Question} question */
@@ -92,6 +95,8 @@ export class Questions {
     }
     if (kind === "guess") row.append(field);
     else if (editing.correctImport) row.append(button("action", editing.correctImport, "Correct…"));
+    // Only the import screen can write a reading into the choices, and nobody confirms what is not shown.
+    if (kind === "reading") return row;
     if (kind === "unread") {
       row.append(singleButton("action", () => submit("", "ignored"), "Ignore the rest"));
       return row;

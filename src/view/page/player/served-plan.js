@@ -124,7 +124,7 @@ export class ServerKeeper {
     else if (is_refused || (list && !earlier && isNew && !hasTarget(inputs))) this.openImport();
   }
 
-  /** Finds the cells of the columns and sheets that were not read. */
+  /** Finds the cells of the columns and sheets that are unconfirmed or were not read. */
   async survey() {
     const { origin, choices } = this.plan;
     this.reading = undefined;
@@ -148,11 +148,12 @@ export class ServerKeeper {
     host.markEdited(host.status !== undefined && host.status.plan_version !== this.view.version);
   }
 
-  openImport() {
+  /** @param {Import & {name: string}} [saved] A saved plan whose choices the list refuses. */
+  openImport(saved) {
     const { list, plan } = this.view;
     /** @type {(choices: Choices, isUpdate: boolean) => Promise<void>} */
     const accept = async (choices, isUpdate) => {
-      await this.post({ import: { choices, changes: isUpdate ? undefined : [] } });
+      await this.post({ import: { choices, changes: isUpdate ? saved?.changes : [], made_for: saved?.made_for } });
       this.closeImport();
     };
     const host = {
@@ -162,7 +163,7 @@ export class ServerKeeper {
       accept,
       cancel: plan.text ? () => this.closeImport() : undefined,
     };
-    this.importing = new ImportScreen(host, { plan, isLikely: true });
+    this.importing = new ImportScreen(host, { plan: saved ?? plan, isLikely: true });
     this.root.after(this.importing.node);
     this.root.inert = true;
   }
@@ -186,7 +187,12 @@ export class ServerKeeper {
     const changes = record.changes.filter(({ edit }) => edit.kind !== "text");
     const question = `Discard your answers, changes and import choices, and apply those of ${file.name}?`;
     if (this.wouldLose(record) && !confirm(question)) return;
-    await this.post({ import: { choices: record.choices, changes, made_for: record.origin } });
+    const saved = { choices: record.choices, changes, made_for: record.origin };
+    if ((await callServer("import", saved.choices)).error) {
+      this.closeImport();
+      return this.openImport({ ...saved, name: file.name });
+    }
+    await this.post({ import: saved });
     this.closeImport();
     const typing = changes.length < record.changes.length ? " The edits of its text are left out." : "";
     this.bench.sayOutcome(`${file.name}: ${describeOutcome("Applied", this.plan.changes)}${typing}`);

@@ -236,7 +236,7 @@
  * @property {(line: number) => void} [showLine]
  * @property {() => void} [correctImport]
  * @property {OtherFile} [otherFile]
- * @property {Reading} [reading] If it has the list, and some of that was not read.
+ * @property {Reading} [reading] If it has the list, and some of that was not read or is unconfirmed.
  * @property {() => void} [onSave] If only "Save" makes the changes last.
  */
 
@@ -269,12 +269,14 @@
  */
 
 // The name is what a choice calls the column: its header, or its position if another has the same.
-/** @typedef {{name: string, header: string, role: string | null, cells: string[]}} Column */
+/** @typedef {{name: string, header: string, role: string | null, status: Status, cells: string[]}} Column */
+/** @typedef {"proposed" | "asked" | null} Status */
 /** @typedef {{file: string, sheet: string | null, is_read: boolean, columns: Column[]}} Table */
 /** @typedef {{word: string, label: string, repeats: boolean, meanings: string[]}} Role */
-/** @typedef {{meaning: string, is_question: boolean, can_be_lost: boolean}} Meaning */
+/** @typedef {{meaning: string, answer: string, is_question: boolean, is_proposed: boolean, can_be_lost: boolean}} Meaning */
 /** @typedef {{role: string, text: string, count: number} & Meaning} Value */
-/** @typedef {{tables: Table[], roles: Role[], values: Value[], names: string[], unread?: Unread}} Survey */
+/** @typedef {{tables: Table[], roles: Role[], values: Value[], names: string[], unread?: Unread, proposal?: Proposal | null}} Survey */
+/** @typedef {Required<Pick<Choices, "columns" | "values" | "ignored">> & {proposed: string[], asked: string[]}} Proposal */
 /** @typedef {{parts: UnreadPart[], lacking: string[]}} Unread `lacking` has the words of roles, the most important first. */
 /** @typedef {{kind: "column" | "sheet", name: string, option: string | null, cells: string[]}} UnreadPart */
 
@@ -283,6 +285,7 @@
  * @property {Survey} survey
  * @property {string} [error] In place of the scenario.
  * @property {Partial<Choices> | null} [remedy] Choices that get past the error.
+ * @property {Choices | null} [still_valid] The choices without those that name what the list no longer has.
  * @property {string} [scenario]
  * @property {string[]} [notes]
  * @property {string[]} [warnings]
@@ -337,7 +340,7 @@
 
 /**
  * @typedef {object} Question
- * @property {"guess" | "cell" | "unread" | "rate"} kind
+ * @property {"guess" | "cell" | "unread" | "rate" | "reading"} kind
  * @property {string} text
  * @property {string} value Empty for a doubt about how a list was read.
  * @property {string} answer The value in words.

@@ -2,15 +2,14 @@
 
 import { element, labeled } from "./dom.js";
 
-/** @import {Choices, Role, Survey, Value} from "./types.js" */
-/** @typedef {(changed: Partial<Choices>) => void} Choose */
+/** @import {Choices, Choosing, Role, Survey, Value} from "./types.js" */
 
 const OTHER = "Type another…";
 
 /**
  * @param {Survey} survey
  * @param {Choices} choices
- * @param {Choose} choose
+ * @param {Choosing} choose
  */
 export function valueChoices({ roles, values, names }, choices, choose) {
   if (values.length === 0) return [];
@@ -42,21 +41,24 @@ export function valueChoices({ roles, values, names }, choices, choose) {
  * @param {Role} role
  * @param {string[]} meanings
  * @param {Choices} choices
- * @param {Choose} choose
+ * @param {Choosing} choose
  */
-function meaningSelect({ text, meaning, is_question }, { word, label }, meanings, choices, choose) {
-  const others = choices.values.filter(([role, value]) => role !== word || value !== text);
+function meaningSelect({ text, meaning, answer: confirmation, is_question }, { word, label }, meanings, choices, choose) {
+  const isOther = (/** @type {string[]} */ [role, value]) => role !== word || value !== text;
   /** @type {[label: string, meaning: string | null][]} */
   const answers = meanings.map((one) => [one, one]);
-  if (is_question) answers.unshift(["Yes, that is right", text]);
-  if (others.length < choices.values.length) answers.push(["Undo this choice", null]);
+  if (is_question) answers.unshift(["Yes, that is right", confirmation]);
+  if (!choices.values.every(isOther)) answers.push(["Undo this choice", null]);
   answers.push([OTHER, OTHER]);
   const current = new Option(is_question ? `${meaning}?` : meaning);
   const select = element("select", "", current, ...answers.map(([answer]) => new Option(answer)));
   select.title = meaning;
   const name = `Meaning of ${text || "an empty cell"} under ${label}`;
   const send = (/** @type {string | null} */ chosen) =>
-    choose({ values: chosen === null ? others : [...others, [word, text, chosen]] });
+    choose(({ values }) => {
+      const others = values.filter(isOther);
+      return { values: chosen === null ? others : [...others, [word, text, chosen]] };
+    });
   select.addEventListener("change", () => {
     const answer = answers[select.selectedIndex - 1]?.[1] ?? null;
     if (answer !== OTHER) return send(answer);
@@ -72,11 +74,11 @@ function meaningSelect({ text, meaning, is_question }, { word, label }, meanings
 /**
  * @param {string[]} sites
  * @param {Choices} choices
- * @param {Choose} choose
+ * @param {Choosing} choose
  */
 function lostSiteSelect(sites, { lost_site }, choose) {
   const options = sites.map((site) => new Option(site, site, false, site === lost_site));
   const select = element("select", "", new Option("each in turn", ""), ...options);
-  select.addEventListener("change", () => choose({ lost_site: select.value || null }));
+  select.addEventListener("change", () => choose(() => ({ lost_site: select.value || null })));
   return labeled(select, "Site that is lost");
 }
