@@ -3,7 +3,7 @@ title: PostgreSQL with a remote standby
 question: The primary fails or is partitioned. Which acknowledged writes are lost, and how long do writes wait for a synchronous standby?
 sources:
   - "PostgreSQL 15, streaming replication: a partitioned primary keeps running; failovers in this setting were measured"
-  - "Assumed: the writes and the latency"
+  - "Assumed: the writes, the latency and the lag"
 
 places: [here, there]
 links:
@@ -15,7 +15,7 @@ users:
 services:
   postgres:
     in: [here, there]
-    failover: {voters: watcher, detect: {health_check: {interval: 1 s, timeout: 500 ms}}, replication: asynchronous}
+    failover: {voters: watcher, detect: {health_check: {interval: 1 s, timeout: 500 ms}}, replication: {asynchronous: {lag: 1 s}}}
   watcher: {in: there}
 
 incidents:

@@ -78,7 +78,7 @@ fn simulate(context: &Context, scenario: &Scenario, planning: Planning, report: 
     }
 
     hadr_record::annual::add_rows(&estimates, system, report);
-    judge_annual_objectives(context, scenario, &estimates, losses, report);
+    judge_annual_objectives(context, &estimates, losses, report);
     report.sampling.push(summary);
     report.omitted_causes = OmittedCause::all(scenario);
 
@@ -92,13 +92,7 @@ fn simulate(context: &Context, scenario: &Scenario, planning: Planning, report: 
 }
 
 /// Completes the verdicts of the objectives on availability and data loss, and adds their notes, reasons and rows.
-fn judge_annual_objectives(
-    context: &Context,
-    scenario: &Scenario,
-    estimates: &Estimates,
-    losses: &LossMeasures,
-    report: &mut Report,
-) {
+fn judge_annual_objectives(context: &Context, estimates: &Estimates, losses: &LossMeasures, report: &mut Report) {
     let system = context.system;
     // The report has no verdicts if another process simulates the failures, and the loop then does nothing.
     for (number, objective) in context.objectives.iter().enumerate().take(report.objectives.len()) {
@@ -106,7 +100,6 @@ fn judge_annual_objectives(
         let mut notes = objective.judge_availability(verdict, estimates, system);
         notes.extend(objective.judge_losses(verdict, &estimates.losses, losses, system));
         if verdict.verdict == Held::Met && objective.is_annual() {
-            notes.extend(objective.site_never_destroyed(&losses.sets, scenario, system));
             conditions::complete_annual(number, objective.missed_at_full_service(estimates, system), report);
         }
         if !notes.is_empty() {

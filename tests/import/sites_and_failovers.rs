@@ -231,8 +231,7 @@ fn a_plan_names_inherited_doubts_and_untested_targets() {
 }
 
 #[test]
-fn a_restore_in_the_recovery_site_assumes_no_stretched_cluster() {
+fn an_application_with_only_a_tier_is_restored() {
     let report = study(&sheet("Application,Tier\nOrders,1\nMail,2"), "");
     assert!(back_after(&report, "Orders").is_finite());
-    assert!(report.findings.iter().all(|finding| !finding.key.ends_with("placement.within")));
 }

@@ -152,17 +152,6 @@ fn a_copy_catches_up_no_faster_than_its_link() {
     assert_near!(loss(&settings), 3.0 * HOUR + 5.0, TOLERANCE);
 }
 
-#[test]
-fn a_backup_that_could_not_be_a_full_one_is_reported() {
-    let texts = |settings: &[&str]| -> Vec<String> {
-        let findings = run(RESTORES, settings).findings.into_iter();
-        findings.map(|finding| finding.text).filter(|text| text.contains("incremental")).collect()
-    };
-    let short = texts(&["services.files.backups.nightly.duration=1 h"]);
-    assert_says(&short[0], &["and 2 other backups", "a full copy over wan takes 10 h, not 1 h"]);
-    assert_eq!(texts(&["services.files.backups.nightly.duration=10 h"]), [""; 0]);
-}
-
 /// 80 Mbit/s reach 100 after ln 1.25 / ln 1.2 years, and 138 after three.
 #[test]
 fn capacity_says_when_growth_fills_a_link() {

@@ -74,10 +74,6 @@ fn a_virtual_machine_on_a_mirrored_array_loses_only_the_lag() {
     assert_eq!(exposure(&report, "prod", "erp"), Some((15.0 * MINUTE, Some("replica san/2".into()))));
     assert_eq!(exposure(&report, "dr", "erp"), None);
     assert_eq!(figure(&report, "leader san/1", "staff", Metric::TimeToRecover), 48.0 * MINUTE);
-    let assumes_stretched_cluster = |report: &Report| report.findings.iter().any(|it| it.key.ends_with("within"));
-    assert!(!assumes_stretched_cluster(&report));
-    let stretched = "services.san.failover={decided_by: null, voters: managed, replication: synchronous}";
-    assert!(assumes_stretched_cluster(&run(MIRRORED_SAN, &[stretched])));
 }
 
 #[test]

@@ -2,8 +2,8 @@
 
 use crate::support::Tolerance::{Absolute, Relative};
 use crate::support::{
-    MustReplace, RunOptions, assert_near, assert_no_note, assert_omits, assert_says, baseline, figure, hadr, read,
-    read_text, run, run_with, try_read,
+    MustReplace, RunOptions, assert_near, assert_omits, assert_says, baseline, figure, hadr, read, read_text, run,
+    run_with, try_read,
 };
 use hadr::results::{Held, Metric};
 use hadr::{Report, view};
@@ -53,7 +53,6 @@ fn hosts_are_judged_if_there_is_no_other_pool() {
     let report = run_with(&text, &eleven);
     assert_verdict(&report, Held::Met, 1320.0 / (4.0 * 512.0));
     assert_says(&summary(&report), &["52% → 64%"]);
-    assert_no_note(&report, &["pools_without_capacity"]);
     assert_verdict(&run_with(&text, &["objectives.headroom.utilization.of=vm"]), Held::Missed, 1440.0 / 1536.0);
 }
 

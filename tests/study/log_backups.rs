@@ -4,7 +4,6 @@ use crate::support::{RunOptions, Tolerance, assert_near, assert_says, figure, re
 use hadr::results::{Held, Metric, Report};
 use hadr::view;
 use hadr_core::seconds::HOUR;
-use serde_json::Value;
 
 /// The base takes 1 h to copy, and so does each day of logs.
 const NIGHTLY: &str = "
@@ -194,21 +193,6 @@ fn the_annual_risk_follows_the_logs() {
     ];
     let report = run(&read(NIGHTLY, &disks).designs[0], &RunOptions::default());
     assert_near!(report.objectives[2].value, 8.0, Tolerance::Relative(0.08));
-}
-
-#[test]
-fn logs_that_are_written_as_a_backup_get_a_warning_without_their_base() {
-    for (base, wal, is_doubted) in [("main", "12 s", true), ("main", "13 s", false), ("vault", "12 s", false)] {
-        let place = format!("services.db.backups.base.in={base}");
-        let logs = format!("services.db.backups.wal={{every: {wal}, in: vault}}");
-        let report = report(MEASURED, &["services.db.backups.base.logs_every=null", &place, &logs]);
-        let saved: Value = serde_json::from_str(&view::json(&report)).unwrap();
-        let finding = saved["findings"].as_array().unwrap().iter().find(|finding| finding["kind"] == "lost_base");
-        assert_eq!(finding.is_some(), is_doubted, "{base}, {wal}");
-        if let Some(finding) = finding {
-            assert_eq!([&finding["when"], &finding["backup"], &finding["base"]], ["loss", "backup wal", "backup base"]);
-        }
-    }
 }
 
 #[test]

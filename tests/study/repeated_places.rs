@@ -259,20 +259,6 @@ fn links_are_implied_only_between_sites_that_can_call_each_other() {
 }
 
 #[test]
-fn implied_links_that_cause_most_downtime_are_a_finding() {
-    let is_reported = |text: &str| {
-        let saved = saved(&study(text, &["study.year.trials=4"]));
-        saved["findings"].as_array().expect("a list").iter().any(|finding| finding["kind"] == "implied_links")
-    };
-    // The default link is down for 0.63% of the time.
-    let unlinked = CHAIN.must_replace("links:", "x-links:");
-    assert!(is_reported(&unlinked));
-    assert!(!is_reported(&unlinked.must_replace("4990 h", "490 h")));
-    assert!(!is_reported(&format!("{unlinked}assume: {{link: {{mtbf: 1000 h}}}}")));
-    assert!(!is_reported(CHAIN));
-}
-
-#[test]
 fn a_problem_is_reported_once_at_the_line_that_has_it() {
     for (from, to, line, message) in [
         ("count: 3,", "count: 3, rate: 5 req/s,", 6, "has both `count` and `rate`"),

@@ -92,7 +92,8 @@ objectives: {back: {rto: 5 min}}
     assert_says(&warnings(text, &[]), &["`via` has no effect", "in_each"]);
     assert_eq!(kinds(text, &[]), ["ignored"]);
     assert_eq!(kinds(text, &["objectives.back.rto=1 h"]), [""; 0]);
-    assert_eq!(kinds(text, &["objectives.back.rto=1 h", "people.dba={notice: 30 min, decide: 40 min}"]), ["ignored"]);
+    // No recovery needs a person.
+    assert_eq!(kinds(text, &["objectives.back.rto=1 h", "people.dba={notice: 30 min, decide: 40 min}"]), [""; 0]);
 }
 
 #[test]
@@ -182,9 +183,10 @@ fn a_member_is_switched_off_by_the_same_key() {
 
 #[test]
 fn a_member_that_replicates_or_votes_is_known_to_be_running() {
-    assert_eq!(kinds(MEMBERS, &[]), ["running_standby"]);
+    let text = format!("{MEMBERS}people: {{on-call: {{notice: 5 min, decide: 10 min}}}}");
+    assert_eq!(kinds(&text, &[]), ["running_standby"]);
     for setting in ["failover.replication=async", "failover={witness: managed}", "failover.standby=hot"] {
-        assert_eq!(kinds(MEMBERS, &[&format!("services.shop.{setting}")]), [""; 0], "{setting}");
+        assert_eq!(kinds(&text, &[&format!("services.shop.{setting}")]), [""; 0], "{setting}");
     }
 }
 
@@ -304,16 +306,6 @@ objectives: {goal: {rto: 12 h, after: trouble}}";
     }
     let generous = format!("hadr: 1{}", before_backup.replace("80 h", "97 h"));
     assert_eq!(run_with(&generous, &[]).objectives[0].verdict, Held::Met);
-}
-
-#[test]
-fn the_summary_names_guests_without_a_host() {
-    let text = fixture("guests-without-host");
-    assert_says(
-        &summary(&run_with(&text, &[])),
-        &["no host is left for 4 of 20 instances of vm", "`min_available: all`"],
-    );
-    assert_omits(&summary(&run_with(&text, &["services.vm.instances=16"])), &["no host is left"]);
 }
 
 #[test]

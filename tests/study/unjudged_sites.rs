@@ -105,29 +105,6 @@ fn giving_up_the_second_site_is_no_fix() {
 }
 
 #[test]
-#[ignore = "slow: run with --include-ignored"]
-fn a_limit_on_losses_notes_a_site_that_nothing_destroys() {
-    let text = "hadr: 1
-places: [dc, vault]
-services: {db: {in: dc, failures: {disk: {mtbf: 5 years, mttr: 1 h, destroys: true}}, backups: {n: {every: 1 day, in: dc}}}}
-users: {staff: {count: 10, enter: db}}
-objectives: {all: {total_loss: once in 50 years}, some: {write_loss: once in 1 year}}
-study: {year: {trials: 200}}";
-    let notes = |text: &str| -> Vec<String> {
-        let report = Study::new(&model(text)).trials(0).run().unwrap();
-        assert!(report.objectives.iter().all(|verdict| verdict.verdict == Held::Met));
-        report.objectives.into_iter().map(|verdict| verdict.note.unwrap_or_default()).collect()
-    };
-    assert_eq!(
-        notes(text),
-        ["not covered: if dc is destroyed, all data of db is lost, but no stated failure destroys it"; 2]
-    );
-    let off_site = notes(&text.must_replace("day, in: dc", "day, in: vault"));
-    assert_eq!(off_site[0], "");
-    assert_says(&off_site[1], &["if dc is destroyed, db loses up to"]);
-}
-
-#[test]
 fn no_design_wins_because_nothing_destroys_its_data() {
     let text = "hadr: 1
 places: {dc: {failures: {fire: {afr: 1%, mttr: 9 days, destroys: true}}}, colo: {}, vault: {}}

@@ -158,9 +158,7 @@ fn the_wait_for_an_operator_is_not_blamed_on_a_heartbeat() {
           objectives: {back: {rto: {at_most: 2 h, after: site}}}}",
     );
     assert_says(&view::markdown(&report), &["PASS", "db.failover.detect: heartbeat"]);
-    for finding in report.doubtful_findings() {
-        assert_ne!(finding.kind, "decisive_assumption", "{finding:?}");
-    }
+    assert!(report.assumed.iter().all(|assumption| !assumption.decides || !assumption.path.contains("detect")));
 }
 
 /// Each server fails once a year, and is repaired only in office hours.

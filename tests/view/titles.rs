@@ -180,7 +180,7 @@ fn the_charts_of_each_shipped_scenario_draw_their_titles() {
 /// Users are back after 15 min, but the objective measures a feature that takes 14 h.
 #[test]
 fn the_recovery_of_a_feature_is_drawn_against_its_rto() {
-    let text = ERP.must_replace("  back: {rto: 1 h}", "  found: {rto: {at_most: 1 day, of: search, after: site}}");
+    let text = ERP.must_replace("  back: {rto: 1 h}", "  found: {rto: {at_most: 30 h, of: search, after: site}}");
     let text = text.must_replace("users:\n", "  index: {in: dc1}\nfeatures: {search: {needs: index}}\nusers:\n");
     let svg = Svg::new(chart(&mean_times(&text)).of("search").losses());
     assert_says(&svg.title(), &["If dc1 fails, “found” is met: 14 h"]);

@@ -5,7 +5,7 @@ use crate::load::{HostPeaks, JudgedLoads, Transients};
 use crate::recoveries::Recoveries;
 use hadr_results::Bottleneck;
 use hadr_sim::journal::Journal;
-use hadr_sim::system::{Component, Instance, Service};
+use hadr_sim::system::{Component, Service};
 use hadr_sim::{DataLoss, Decision, LoggedEvent, RestoreChoices, RunbookExecution};
 use std::ops::Range;
 
@@ -70,8 +70,6 @@ pub struct TraceRecord {
     pub journal: Journal,
     /// The critical path of the recovery of each user group, with the group's name.
     pub bottlenecks: Vec<(String, Bottleneck)>,
-    /// The guests that end in another site than their first. They are recorded only with a timeline.
-    pub displaced: Vec<Instance>,
     /// The first distinct events of [`Self::log`] that report an action without effect.
     pub no_effects: Vec<LoggedEvent>,
     /// The sequence of events, which is empty in a random trial.

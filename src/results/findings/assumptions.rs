@@ -4,15 +4,11 @@
 //! the verdict of an RTO or an RPO. The assumed rates of the main causes of downtime are marked too, and so is the
 //! assumed behavior of an overloaded pool.
 
-use super::RankedFinding;
 use crate::failure::overload;
-use crate::figure::amount::time;
 use crate::figure::cut_set::{Cause, CauseKind};
-use crate::objective::reason::{Arithmetic, Reason, WaitKind};
-use crate::objective::remark::{Effect, Remark, RemarkData};
-use crate::report::subjects::objective_label;
+use crate::objective::reason::{Arithmetic, Reason};
+use crate::objective::remark::RemarkData;
 use crate::{Assumption, Held, Report, Scope, Verdict};
-use hadr_core::event::{Subject, SubjectKind};
 use hadr_core::value::Span;
 use hadr_scenario::model::{Map, Rates};
 use hadr_scenario::{Design, Rate, Scenario, without_place};
@@ -22,7 +18,8 @@ use std::collections::BTreeSet;
 /// The number of largest causes of annual downtime whose assumed failure rates are marked.
 const TOP_CAUSES: usize = 3;
 
-/// The data of the finding that the verdict of an RTO or an RPO depends on an assumed value.
+/// The data of the finding that the verdict of an RTO or an RPO depends on an assumed value. Only a result saved
+/// before 0.13 has it.
 #[derive(Serialize, Deserialize)]
 pub struct DecisiveAssumption {
     /// The name of the objective.
@@ -35,34 +32,10 @@ impl RemarkData for DecisiveAssumption {
     const KIND: &'static str = "decisive_assumption";
 }
 
-/// The recovery phases whose duration a scenario key sets.
-#[derive(Clone, Copy, Serialize)]
-#[serde(rename_all = "snake_case")]
-enum TimedPhase {
-    Decision,
-    Failover,
-    Detection,
-    Restore,
-    Repair,
-}
-
-impl TimedPhase {
-    fn of(wait: WaitKind) -> Self {
-        match wait {
-            WaitKind::Detection | WaitKind::Response | WaitKind::Notice => Self::Detection,
-            WaitKind::Decision | WaitKind::Eviction => Self::Decision,
-            WaitKind::Restore | WaitKind::CatchUp => Self::Restore,
-            WaitKind::Repair | WaitKind::SparePart => Self::Repair,
-            _ => Self::Failover,
-        }
-    }
-}
-
 /// A summand of a recovery time or a data loss, with the path of the key that sets it.
 struct Summand<'r> {
     path: &'r str,
     duration: f64,
-    phase: TimedPhase,
 }
 
 /// Returns the summands of a recovery time or a data loss that a scenario key sets. `is_met` says whether the figure is
@@ -77,18 +50,14 @@ fn summands(arithmetic: &Arithmetic, is_met: bool) -> Vec<Summand<'_>> {
                 // and that gains nothing if another wait ends at the same time.
                 let can_change_verdict = is_met || wait.ties.is_empty();
                 if wait.parts.is_empty() && can_change_verdict {
-                    summands.push(Summand {
-                        path: &key.path,
-                        duration: wait.duration,
-                        phase: TimedPhase::of(wait.kind),
-                    });
+                    summands.push(Summand { path: &key.path, duration: wait.duration });
                 }
             }
         }
         Arithmetic::DataLoss(sum) => {
             for term in &sum.terms {
                 if let Some(key) = &term.key {
-                    summands.push(Summand { path: &key.path, duration: term.value, phase: TimedPhase::Restore });
+                    summands.push(Summand { path: &key.path, duration: term.value });
                 }
             }
         }
@@ -97,39 +66,25 @@ fn summands(arithmetic: &Arithmetic, is_met: bool) -> Vec<Summand<'_>> {
     summands
 }
 
-/// An assumed value that could reverse the verdict of an objective.
-struct DecidingValue<'r> {
-    assumption: &'r Assumption,
-    /// The phase of the first summand that the value sets.
-    phase: TimedPhase,
-    /// The total of the summands that the value sets, in seconds.
-    duration: f64,
-}
-
-/// Returns a finding for each assumed value that would reverse the verdict of an RTO or an RPO if it were halved or
-/// doubled, and marks these assumptions in the report.
-pub(super) fn decisive(report: &mut Report) -> Vec<RankedFinding> {
-    let mut findings = Vec::new();
+/// Marks each assumed value that would reverse the verdict of an RTO or an RPO if it were halved or doubled.
+pub(super) fn mark_decisive(report: &mut Report) {
+    let mut paths = BTreeSet::new();
     for verdict in report.objectives.iter().filter(|verdict| matches!(verdict.verdict, Held::Met | Held::Missed)) {
         let deciding = deciding_values(verdict, &report.assumed);
         for value in &deciding {
-            // If a key and a key nested in it are both decisive, report only the nested one, which says more.
-            let path = &value.assumption.path;
-            let has_decisive_part =
-                deciding.iter().any(|part| part.assumption.path != *path && part.assumption.is_within(path));
-            if !has_decisive_part {
-                findings.push(finding_on(value, verdict, report));
+            // If a key and a key nested in it are both decisive, mark only the nested one, which says more.
+            if !deciding.iter().any(|part| part.path != value.path && part.is_within(&value.path)) {
+                paths.insert(value.path.clone());
             }
         }
     }
     for assumption in &mut report.assumed {
-        assumption.decides |= findings.iter().any(|ranked| ranked.finding.key == assumption.path);
+        assumption.decides |= paths.contains(&assumption.path);
     }
-    findings
 }
 
 /// Returns the assumed values that would turn a pass into a miss if doubled, or a miss into a pass if halved.
-fn deciding_values<'r>(verdict: &Verdict, assumptions: &'r [Assumption]) -> Vec<DecidingValue<'r>> {
+fn deciding_values<'r>(verdict: &Verdict, assumptions: &'r [Assumption]) -> Vec<&'r Assumption> {
     let Some(Reason { arithmetic, value, .. }) = verdict.reason.as_ref() else { return Vec::new() };
     let is_met = *value <= verdict.limit;
     let summands = summands(arithmetic, is_met);
@@ -150,26 +105,10 @@ fn deciding_values<'r>(verdict: &Verdict, assumptions: &'r [Assumption]) -> Vec<
         };
         let changed_value = if is_met { value + assumed_part } else { value - assumed_part / 2.0 };
         if (changed_value <= verdict.limit) != is_met {
-            deciding.push(DecidingValue { assumption, phase: first.phase, duration });
+            deciding.push(assumption);
         }
     }
     deciding
-}
-
-fn finding_on(value: &DecidingValue, verdict: &Verdict, report: &Report) -> RankedFinding {
-    let DecidingValue { assumption, phase, duration } = *value;
-    let text = format!(
-        "{}: the verdict depends on an assumed {}, which accounts for {}",
-        objective_label(report, verdict),
-        assumption.value,
-        time(duration)
-    );
-    let data = DecisiveAssumption { subject: verdict.name.clone(), value: assumption.value.clone() };
-    let finding = Remark::of(&data, Effect::Assumed, text)
-        .about(Subject::new(SubjectKind::Objective, &verdict.name), assumption.path.clone())
-        .with("phase", phase)
-        .with("duration", duration);
-    RankedFinding { severity: verdict.limit, finding }
 }
 
 /// Marks the assumed failure rates behind the largest causes of annual downtime. These are the rates that the failed

@@ -51,6 +51,7 @@ impl Remark {
         // A guess or a default is the same for all objectives that have its key, whatever their figures are.
         if self.is_guess() || self.data.contains_key(IS_DEFAULT) {
             self.key == other.key
+                && self.is_guess() == other.is_guess()
                 && self.is_decisive() == other.is_decisive()
                 && self.is_on_data() == other.is_on_data()
         } else if self.effect.is_none() {

@@ -25,9 +25,9 @@ pub enum Doubt {
     Unchallenged,
     /// The model leaves out something that is known to make the figure worse.
     Unmodeled,
-    /// An application is within its limit only with a guess or a questioned cell.
+    /// A figure is within its limit only with a guess, an assumed time or a questioned cell.
     GuessedPass,
-    /// An application is above its limit only with a guess or a questioned cell.
+    /// A figure is above its limit only with a guess, an implied link or a questioned cell.
     GuessedMiss,
     /// The figure comes from the trial with mean times, but the objective has a low confidence, so that figure does not
     /// decide it.

@@ -8,7 +8,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 /// The kind of the finding that normal operation has outages.
 pub const OUTAGE_WITHOUT_FAILURE: &str = "outage_without_failure";
-/// The kind of the finding that most downtime comes from links which the scenario does not state.
+/// The kind of the question on links that the scenario does not state. Before 0.13, it was that of a finding.
 pub const IMPLIED_LINKS: &str = "implied_links";
 
 /// The number of findings of [`Rank::Observed`] that come right after the most severe finding.
@@ -29,19 +29,16 @@ enum Rank {
     GuessedCause,
     /// This finding comes first, since every figure may describe another service.
     GuessedEntry,
-    /// This finding comes second, since most of the downtime is assumed.
-    ImpliedLinks,
     /// This finding comes second, since a forgotten dependency makes every figure optimistic.
     Unreached,
 }
 
 fn rank(finding: &Remark) -> Rank {
     match &*finding.kind {
-        "down_until_repair" | "overload" | "latent_failure" | "decisive_assumption" => Rank::BySeverity,
+        "down_until_repair" | "overload" | "latent_failure" => Rank::BySeverity,
         "looser_dependency" | "looser_rpo" | "unplaced_guests" => Rank::Estate,
         "guessed_cause" => Rank::GuessedCause,
         "guessed_entry" => Rank::GuessedEntry,
-        IMPLIED_LINKS => Rank::ImpliedLinks,
         "unreached" => Rank::Unreached,
         _ => Rank::Observed,
     }
@@ -73,7 +70,7 @@ impl Report {
             for (index, finding) in group.iter().enumerate() {
                 let position = match rank(finding) {
                     Rank::Estate | Rank::GuessedEntry => index,
-                    Rank::GuessedCause | Rank::ImpliedLinks | Rank::Unreached => second + index,
+                    Rank::GuessedCause | Rank::Unreached => second + index,
                     Rank::Observed if index < PROMINENT => second + index,
                     Rank::Observed | Rank::BySeverity => self.findings.len(),
                 };

@@ -9,7 +9,7 @@
 //! failure. A wait on a critical path needs no trial either, since it is known to delay a recovery.
 
 use super::challenge::{Challenge, ChallengeInputs, Pass, Test};
-use super::evidence::{Evidence, counts_for};
+use super::evidence::{Evidence, counts_for, judged_value, waits_for_repair};
 use super::ignored::{self, Warning};
 use crate::execution::context::Context;
 use crate::execution::scope::Failures;
@@ -29,6 +29,7 @@ use hadr_results::figure::failure_id::FailureId;
 use hadr_results::objective::question::OpenQuestion;
 use hadr_results::objective::reason::Arithmetic;
 use hadr_results::{Kind, Loss, Metric, Verdict};
+use hadr_scenario::KeyPath;
 use hadr_scenario::waits::{self, StatedWait, Waiter};
 use hadr_sim::engine::RandomSource;
 use hadr_sim::system::dependencies::TriggerSubject;
@@ -53,6 +54,17 @@ struct IdleWait<'a> {
     path: String,
     /// For each failure, the services and user groups in whose recovery the author of the wait may expect it.
     concerns: Vec<Vec<TriggerSubject>>,
+}
+
+impl IdleWait<'_> {
+    /// Returns whether the wait is part of a failover, a rescheduling or a replacement. A repair that comes first ends
+    /// the outage without it.
+    fn is_needless_after_repair(&self) -> bool {
+        let (waiter, path) = &self.wait.copies[0];
+        let keys = KeyPath::new(path);
+        matches!(waiter, Waiter::Person(_))
+            || ["failover", "reschedule", "evict_after", "replaced_after"].iter().any(|key| keys.contains_key(key))
+    }
 }
 
 /// Adds an open question to each pass that the idle waits could reverse.
@@ -168,16 +180,19 @@ fn add_delays(idle: &[IdleWait], objective: &CompiledObjective, verdict: &Verdic
         if !counts_for(objective, case, record) {
             continue;
         }
+        let is_repaired_first = waits_for_repair(objective, case, record, system);
         let mut wait_numbers = Vec::new();
         for (number, idle_wait) in idle.iter().enumerate() {
+            if is_repaired_first && idle_wait.is_needless_after_repair() {
+                continue;
+            }
             if idle_wait.concerns[position].iter().any(|&subject| is_needed(&needed, subject)) {
                 wait_numbers.push(number);
             }
         }
         let delay: f64 = wait_numbers.iter().map(|&number| idle[number].wait.seconds).sum();
         if objective.limits_recovery() {
-            let judged = verdict.failures.iter().find(|failure| failure.when == case.disruption.name);
-            let recovery = judged.map_or_else(|| objective.measure(record, system), |failure| failure.value);
+            let recovery = judged_value(objective, verdict, case, record, system);
             let delayed_recovery = recovery + delay;
             if recovery == 0.0 || delayed_recovery <= objective.limit() {
                 continue;

@@ -4,7 +4,8 @@
 //! of objective, which cannot pass while the statement is ignored.
 
 use super::challenge::{Challenge, Pass, Test};
-use super::evidence::Evidence;
+use super::counterfactual::ChangedFailure;
+use super::evidence::{Evidence, judged_value, waits_for_repair};
 use crate::objective::CompiledObjective;
 use hadr_core::seconds::YEAR;
 use hadr_record::TrialRecord;
@@ -13,7 +14,7 @@ use hadr_results::figure::amount::time;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
 use hadr_scenario::model::{Blocked, Ignored, Owner};
-use hadr_scenario::without_place;
+use hadr_scenario::{KeyPath, without_place};
 use serde::Serialize;
 
 /// A statement that has no effect may be meant to have one.
@@ -58,6 +59,9 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
         }
         let Ignored { path, message, help, delay, blocks, .. } = ignored.clone();
         let otherwise = match delay {
+            Some(delay) if objective.limits_outages() && KeyPath::new(&path).section() == "people" => {
+                with_delay_of_person(delay, objective, verdict, evidence)
+            }
             Some(delay) if objective.limits_outages() => with_delay(delay, objective, verdict, evidence),
             _ => None,
         };
@@ -74,21 +78,16 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
 fn is_of_kind(kind: Blocked, objective: &CompiledObjective, evidence: &Evidence) -> bool {
     match kind {
         Blocked::Rto => objective.limits_recovery(),
-        Blocked::RtoWithRepair => objective.limits_recovery() && waits_for_repair(objective, evidence),
+        Blocked::RtoWithRepair => {
+            let mut covered = evidence.covered_by(objective).into_iter();
+            objective.limits_recovery()
+                && covered.any(|(case, record)| waits_for_repair(objective, case, record, evidence.system()))
+        }
         Blocked::Rpo => objective.limits_data_loss(),
         Blocked::Availability => objective.limits_downtime(),
         Blocked::Utilization => objective.limits_load(),
         Blocked::LossFrequency => objective.limits_loss_frequency(),
     }
-}
-
-/// Returns whether the recovery from a covered failure takes as long as the failure itself.
-fn waits_for_repair(objective: &CompiledObjective, evidence: &Evidence) -> bool {
-    evidence.covered_by(objective).into_iter().any(|(case, record)| {
-        let recovery = objective.measure(record, evidence.system());
-        // The times of a trial are rounded, so a second is allowed for.
-        recovery > 0.0 && recovery + 1.0 >= case.disruption.lasts
-    })
 }
 
 /// Returns whether a path is a step of a runbook that runs in some failure, but in no failure that the objective
@@ -127,8 +126,39 @@ pub(super) fn with_delay(
         let value = verdict.value + delay;
         return (value > objective.limit()).then(|| objective.value_under_other_assumption(value, None));
     }
+    annual_gain(delay, &evidence.covered_by(objective), objective, evidence)
+}
+
+/// Works like [`with_delay`] for the unused time of a person, which can delay only a repair or an operator's task.
+fn with_delay_of_person(
+    delay: f64,
+    objective: &CompiledObjective,
+    verdict: &Verdict,
+    evidence: &Evidence,
+) -> Option<Otherwise> {
+    let system = evidence.system();
+    let mut failures = evidence.covered_by(objective);
+    failures.retain(|(case, record)| {
+        !record.operations.executed_runbooks.is_empty() || waits_for_repair(objective, case, record, system)
+    });
+    if objective.is_annual() {
+        return annual_gain(delay, &failures, objective, evidence);
+    }
+    let recoveries = failures.iter().map(|(case, record)| judged_value(objective, verdict, case, record, system));
+    let value = recoveries.filter(|&recovery| recovery > 0.0).reduce(f64::max)? + delay;
+    (value > objective.limit()).then(|| objective.value_under_other_assumption(value, None))
+}
+
+/// Returns the amount by which an availability's figure would rise if the outages of these failures lasted `delay`
+/// seconds longer.
+fn annual_gain(
+    delay: f64,
+    failures: &[ChangedFailure],
+    objective: &CompiledObjective,
+    evidence: &Evidence,
+) -> Option<Otherwise> {
     let mut gain = 0.0;
-    for (case, record) in evidence.covered_by(objective) {
+    for (case, record) in failures {
         let downtimes = objective.downtimes(record, &(case.at..case.at + YEAR), evidence.system());
         if let Some(mtbf) = case.disruption.mtbf
             && downtimes.iter().any(|&downtime| downtime > 0.0)

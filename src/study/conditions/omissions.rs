@@ -1,33 +1,23 @@
-//! Challenges a pass that leaves something out because the file is silent on the capacity, the primary or the data of
-//! services.
+//! Challenges a pass that leaves something out because the file is silent on the primary or the data of services.
 //!
-//! By default, a service has unlimited capacity, has no primary, and holds no data. Each default is favorable, so this
-//! file looks for signs that it is wrong, such as a service named `db` that holds no data.
+//! By default, a service has no primary and holds no data. Each default is favorable, so this file looks for signs that
+//! it is wrong, such as a service named `db` that holds no data.
 
 use super::challenge::{Challenge, Pass, Test};
 use super::evidence::{Evidence, fails_all_members};
 use crate::failures::case::Case;
 use crate::objective::CompiledObjective;
-use crate::search::refine::exceeds;
-use hadr_core::phrase::some_of;
 use hadr_results::failure::overload::OVERLOAD_THRESHOLD;
 use hadr_results::figure::amount::percent;
-use hadr_results::objective::note::NAMED;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
 use hadr_results::objective::remark::{Effect, Remark};
+use hadr_scenario::Scenario;
 use hadr_scenario::model::Writers;
 use hadr_scenario::query::find::host_pools;
-use hadr_scenario::{Scenario, without_place};
 use hadr_sim::engine::TICK;
 use hadr_sim::system::graph::{PoolId, PoolKind};
 use std::collections::BTreeSet;
-
-/// A pool that states no capacity may be overloaded, which is only noted.
-pub(super) const POOLS_WITHOUT_CAPACITY: Challenge = Challenge {
-    concerns: |objective| objective.limits_load() && objective.named_services().is_empty(),
-    test: Test::Each(note_pools),
-};
 
 /// A pool that is named like a data store may have a primary.
 pub(super) const STORES_WITHOUT_FAILOVER: Challenge =
@@ -38,19 +28,6 @@ pub(super) const DESTROYED_BACK_ENDS: Challenge = Challenge {
     concerns: |objective| objective.limits_data_loss() && objective.named_services().is_empty(),
     test: Test::Each(destroyed_back_ends),
 };
-
-fn note_pools(pass: &mut Pass, evidence: &Evidence) {
-    let judges_only_hosts =
-        !pass.objective.judged_hosts.is_empty() && pass.objective.loaded_pools(evidence.system()).is_empty();
-    if judges_only_hosts {
-        return;
-    }
-    let pools = pools_without_capacity(pass.objective, evidence);
-    if !pools.is_empty() {
-        let text = format!("the load rises on {}, which has no `capacity_each`", some_of(&pools, NAMED));
-        pass.found.notes.push(Remark::new("pools_without_capacity", Effect::NotCovered, text).with("pools", pools));
-    }
-}
 
 /// Returns a note on a failover group whose primary is overloaded without any failure, although its instances together
 /// have enough capacity. The author probably means the instances to share the load. `seen` has the groups that were
@@ -82,31 +59,6 @@ pub(super) fn only_primary(
         }
     }
     None
-}
-
-/// Returns the pools without a capacity whose load rises after a covered failure. Only the pools through which users
-/// enter, and the pools that are normally idle, are considered.
-fn pools_without_capacity(objective: &CompiledObjective, evidence: &Evidence) -> Vec<String> {
-    let mut entries = BTreeSet::new();
-    for users in evidence.study.scenario.users.values() {
-        entries.extend(users.fallback.iter().chain([&users.enter]).map(|name| without_place(&name.0)));
-        entries.extend(users.split.keys().map(|name| without_place(name)));
-    }
-    let covered = evidence.covered_by(objective);
-    let mut pools = Vec::new();
-    for (pool, spec) in evidence.system().services.iter().enumerate() {
-        let normal = evidence.normal.loads.peaks[pool];
-        let is_standby = normal == 0.0;
-        let lacks_capacity = spec.capacity.is_infinite() && !spec.is_managed && spec.members.is_empty();
-        let is_considered = is_standby || entries.contains(&*spec.base);
-        if lacks_capacity
-            && is_considered
-            && covered.iter().any(|(_, record)| exceeds(record.loads.peaks[pool], normal))
-        {
-            pools.push(spec.name.clone());
-        }
-    }
-    pools
 }
 
 /// Asks whether a back end holds data, if a covered failure destroys all its instances.

@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 
 /// A cache of the line that the user can paste into the file, for each setting. Many objectives can share an answer,
 /// and finding its line parses the file.
-type Lines = BTreeMap<String, Option<Line>>;
+pub(super) type Lines = BTreeMap<String, Option<Line>>;
 
 /// Gives each verdict its final conditions. The keys of the report's reasons must have been located.
 pub(crate) fn settle(report: &mut Report, design: &Design) {
@@ -63,9 +63,9 @@ fn apply(number: usize, mut conditions: Vec<Remark>, report: &mut Report, design
         if let Some(note) = out_of_scope(&candidate, design) {
             verdict.notes.push(note);
         } else {
-            let line = design.line(&candidate.facts.key);
-            let answers = answers(&candidate, &verdict.name, design, lines);
-            conditions.push(candidate.into_remark(line, answers));
+            // A question on a guess replaces the condition that only names it.
+            conditions.retain(|condition| !condition.is_guess() || condition.key != candidate.facts.key);
+            conditions.push(finished(candidate, &verdict.name, design, lines));
         }
     }
     for condition in &conditions {
@@ -74,6 +74,13 @@ fn apply(number: usize, mut conditions: Vec<Remark>, report: &mut Report, design
         }
     }
     report.objectives[number].set_conditions(conditions);
+}
+
+/// Returns a question of an objective as a condition, with its line and its answers.
+pub(super) fn finished(question: OpenQuestion, objective: &str, design: &Design, lines: &mut Lines) -> Remark {
+    let line = design.line(&question.facts.key);
+    let answers = answers(&question, objective, design, lines);
+    question.into_remark(line, answers)
 }
 
 /// Returns whether the file has answered a question for an objective. A question about a default needs no check of its

@@ -2,9 +2,11 @@
 
 use super::challenge::Challenge;
 use super::{
-    backups, common_cause, constant_demand, deep_check, hosts, idle_waits, ignored, instant_detection, managed_service,
-    model_limits, omissions, on_call, pod_room, profile_limits, readings, remote_reads, replaced_starts, rerouting,
-    retention, split_pools, standbys, start_order, unserved, untried_ages, voters,
+    assumed_times, backup_durations, backups, common_cause, constant_demand, deep_check, guessed_places, guest_repairs,
+    hosts, idle_waits, ignored, instant_detection, instant_starts, lost_bases, managed_service, model_limits,
+    omissions, on_call, pod_room, profile_limits, readings, remote_reads, replaced_starts, rerouting, retention,
+    split_pools, standbys, start_order, stranded_guests, stretched_clusters, undestroyed_sites, unreached_stores,
+    unserved, unsized_pools, untried_ages, voters,
 };
 
 /// A verdict lists its open questions in this order.
@@ -23,6 +25,16 @@ pub(super) const CHALLENGES: &[Challenge] = &[
     voters::CHALLENGE,
     readings::CHALLENGE,
     backups::CHALLENGE,
+    lost_bases::CHALLENGE,
+    backup_durations::CHALLENGE,
+    undestroyed_sites::CHALLENGE,
+    stretched_clusters::CHALLENGE,
+    instant_starts::CHALLENGE,
+    guessed_places::CHALLENGE,
+    stranded_guests::CHALLENGE,
+    unreached_stores::CHALLENGE,
+    guest_repairs::CHALLENGE,
+    assumed_times::CHALLENGE,
     ignored::CHALLENGE,
     idle_waits::CHALLENGE,
     unserved::CHALLENGE,
@@ -36,7 +48,7 @@ pub(super) const CHALLENGES: &[Challenge] = &[
     model_limits::UNMODELED,
     model_limits::HUNG_STANDBY,
     profile_limits::CHALLENGE,
-    omissions::POOLS_WITHOUT_CAPACITY,
+    unsized_pools::CHALLENGE,
     omissions::STORES_WITHOUT_FAILOVER,
     omissions::DESTROYED_BACK_ENDS,
     untried_ages::CHALLENGE,

@@ -1,26 +1,21 @@
-//! Challenges a utilization that is met only because users are down, and notes guests that are left without a host.
+//! Challenges a utilization that is met only because users are down.
 //!
-//! Both are read from the state of a trial just before its repair, when everything that can recover has done so.
+//! Their load is read from the state of a trial just before its repair, when everything that can recover has done so.
 
 use super::challenge::{Challenge, Pass, Test};
 use super::evidence::Evidence;
 use crate::failures::case::Case;
-use crate::objective::CompiledObjective;
 use crate::reasons::first_obstacle;
 use crate::search::refine::exceeds;
 use hadr_core::seconds::WEEK;
 use hadr_record::TrialRecord;
-use hadr_results::objective::note::GuestsWithoutHost;
 use hadr_results::objective::question::OpenQuestion;
-use hadr_results::objective::remark::Remark;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::Then;
 use hadr_sim::engine::{TICK, on_grid};
-use hadr_sim::inspect::obstacles::stranded_guests;
+use hadr_sim::system::Service;
 use hadr_sim::system::shortcuts::Shortcuts;
-use hadr_sim::system::{Component, Service, System};
 use hadr_sim::{Injection, Trial};
-use std::collections::BTreeSet;
 
 /// The users who stay down would add to the load if they were served.
 pub(super) const CHALLENGE: Challenge =
@@ -28,7 +23,7 @@ pub(super) const CHALLENGE: Challenge =
 
 /// Returns the time of the first repair after the last failure of a case. If there is no repair, it returns a week
 /// after that failure, which is time enough to recover.
-fn end_of(case: &Case) -> f64 {
+pub(super) fn end_of(case: &Case) -> f64 {
     let last_failure = case.last_failure();
     let mut repairs =
         case.script.iter().filter(|(at, action)| *at > last_failure && matches!(action, Injection::Repair(_)));
@@ -109,53 +104,4 @@ fn offered_utilization(pool: Service, state: &Trial) -> f64 {
         busiest = busiest.max(class.load / class.capacity);
     }
     if capacity > 0.0 { busiest.max(load.demand / capacity) } else { 0.0 }
-}
-
-/// Returns a note on the covered failure that leaves the most guests without a host. `seen` has the names of the
-/// failures that earlier objectives cover, so that none is simulated or reported twice.
-pub(super) fn guests(
-    objective: &CompiledObjective,
-    evidence: &Evidence,
-    seen: &mut BTreeSet<String>,
-) -> Option<Remark> {
-    let system = evidence.system();
-    if system.hosting.hosts.is_empty() || objective.limits_data_loss() || objective.limits_loss_frequency() {
-        return None;
-    }
-    let mut most_stranded = 0;
-    let mut note = None;
-    for (case, _) in evidence.covered_by(objective) {
-        if !fails_hosts(case, system) {
-            continue;
-        }
-        let is_new = seen.insert(case.disruption.name.clone());
-        if !is_new {
-            continue;
-        }
-        let state = case.state_before(end_of(case) - TICK, system);
-        let mut guests = Vec::new();
-        for (service, spec) in (0..).zip(&system.services) {
-            let stranded = stranded_guests(service, &state);
-            // If a service has some instances but too few, the reason of the missed RTO says so already.
-            let instances = spec.instances.iter().count();
-            let has_too_few = stranded < instances && instances - stranded < spec.min_available as usize;
-            if stranded > 0 && !has_too_few {
-                guests.push((spec.name.clone(), stranded, instances));
-            }
-        }
-        let count: usize = guests.iter().map(|(_, stranded, _)| stranded).sum();
-        if count > most_stranded {
-            most_stranded = count;
-            note = Some(GuestsWithoutHost { when: case.disruption.label(), guests }.remark());
-        }
-    }
-    note
-}
-
-fn fails_hosts(case: &Case, system: &System) -> bool {
-    case.failures(system).any(|(_, component)| match component {
-        Component::Place(_) => true,
-        Component::Instance(instance) => system.hosting.hosts.contains_key(&system.service_of(instance)),
-        Component::Maintenance(_) | Component::Link(_) | Component::Release(_) => false,
-    })
 }

@@ -9,9 +9,7 @@ pub(super) mod backlogs;
 pub(super) mod baseline;
 pub(crate) mod default_failbacks;
 pub(super) mod disasters;
-mod implied_links;
 pub(super) mod links;
-mod lost_bases;
 pub(super) mod observed;
 pub(super) mod older_backups;
 mod simplifications;
@@ -31,7 +29,6 @@ pub(super) fn complete(report: &mut Report, design: &Design) {
     observed::add_lines(report, design);
     add_derived(report, design);
     guesses::add_findings(report, design);
-    implied_links::add_finding(report, design);
     unreached::add_finding(report, design);
     simplifications::add(&design.scenario, &mut report.assumed);
     report.rank_findings();

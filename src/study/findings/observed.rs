@@ -1,27 +1,21 @@
 //! Builds the findings that only the trials can give.
 //!
-//! These are crash loops, lasting collapses, actions and runbook steps without effect, failures whose duration is
-//! assumed, and guests that are assumed to restart in another site. In a *crash loop*, each instance that returns is
-//! overloaded and crashes again. In a *lasting collapse*, retries keep a pool overloaded even with all servers up. A
-//! *guest* is an instance that runs on a host, such as a virtual machine.
+//! These are crash loops, lasting collapses, and actions and runbook steps without effect. In a *crash loop*, each
+//! instance that returns is overloaded and crashes again. In a *lasting collapse*, retries keep a pool overloaded even
+//! with all servers up.
 
-use crate::failures::script::assumed_repair;
 use hadr_core::event::{EventKind, Subject, SubjectKind, TimelineEvent};
 use hadr_record::{Outcome, TrialRecord};
 use hadr_results::failure::overload::OVERLOAD_THRESHOLD;
-use hadr_results::figure::amount::{percent, time};
+use hadr_results::figure::amount::percent;
 use hadr_results::objective::remark::{Effect, Remark};
 use hadr_results::report::finding::and_others;
 use hadr_results::report::names::Names;
-use hadr_results::{ALWAYS, Kind, Loss, Report};
-use hadr_scenario::model::Locality;
+use hadr_results::{ALWAYS, Loss, Report};
 use hadr_scenario::{Design, Scenario};
 use hadr_sim::system::{Service, System};
 use hadr_sim::{LoggedEvent, NoEffect};
 use std::collections::BTreeSet;
-
-/// The key from which the repair time of a guest is assumed.
-const SERVER_MTTR: &str = "assume.server.mttr";
 
 /// Returns the findings of the trial of `normal` operation, and of the trials of the failures.
 pub(crate) fn collect(
@@ -32,16 +26,12 @@ pub(crate) fn collect(
     names: &Names,
 ) -> Vec<Remark> {
     let mut findings = crash_loops(normal, outcomes, system, names);
-    findings.extend(super::lost_bases::findings(outcomes, system, names));
     for outcome in outcomes.iter().filter(|outcome| outcome.failure.is_scripted()) {
         let incident = &outcome.failure;
         for logged in &outcome.mean_time_record.trace.no_effects {
             findings.push(no_effect(incident, &logged.event, names));
         }
-        findings.extend(assumed_duration(incident, scenario, system, names));
     }
-    // A stretched cluster is reported only for the first failure that relies on one.
-    findings.extend(outcomes.iter().find_map(|outcome| stretched_cluster(outcome, scenario, system, names)));
     if !scenario.runbooks.is_empty() {
         findings.extend(failed_steps(outcomes, system, names));
     }
@@ -120,79 +110,6 @@ fn crash_loop(service: Service, when: Option<&str>, system: &System, names: &Nam
         .advise("; add capacity, or set `overload: refuse`")
         .about(Subject::service(name), format!("services.{name}.overload"))
         .with("when", when)
-}
-
-/// Returns a finding on the first guest that an incident fails without saying for how long.
-fn assumed_duration(incident: &Loss, scenario: &Scenario, system: &System, names: &Names) -> Option<Remark> {
-    for event in scenario.incidents[&incident.of].iter().filter(|event| event.lasts.is_none()) {
-        for guest in event.crash.iter().chain(&event.kill).flat_map(|name| system.named(name)) {
-            let Some(repair) = assumed_repair(guest, scenario, system) else { continue };
-            let subject = system.instance_subject(guest);
-            let name = names.titled(&subject.name);
-            let text = format!("{}: {name} is assumed to be down for {}", incident.name, time(repair.mean()));
-            let finding = Remark::new("assumed_repair", Effect::Doubt, text)
-                .advise("; state `for` or `restart`")
-                .about(subject, SERVER_MTTR.into())
-                .with("when", &incident.name)
-                .with("duration", repair.mean());
-            return Some(finding);
-        }
-    }
-    None
-}
-
-/// Whether a site fails, alone or together with other components.
-fn includes_site_failure(failure: &Loss, scenario: &Scenario) -> bool {
-    if failure.is_scripted()
-        && let Some(events) = scenario.incidents.get(&failure.of)
-    {
-        let is_site = |name: &str| scenario.places.contains_key(name);
-        return events.iter().any(|event| {
-            event.outage.iter().any(|name| is_site(name)) || event.destroy.iter().any(|name| is_site(name))
-        });
-    }
-    failure.kind == Kind::Site || failure.classes.contains(&Kind::Site)
-}
-
-/// Returns a finding on the guests that restart in another site after a site failure, although the scenario does not
-/// say that they can. Such a restart assumes a *stretched cluster*, which is a pool of hosts that spans several sites.
-fn stretched_cluster(outcome: &Outcome, scenario: &Scenario, system: &System, names: &Names) -> Option<Remark> {
-    let failure = &outcome.failure;
-    if !includes_site_failure(failure, scenario) {
-        return None;
-    }
-    let mut services: Vec<String> = Vec::new();
-    for &guest in &outcome.mean_time_record.trace.displaced {
-        let service = system.service_of(guest);
-        if !system.follows_storage(service) {
-            services.push(system.service(service).name.clone());
-        }
-    }
-    services.dedup();
-    services.retain(|name| scenario.services[name].is_stretched(scenario) && !moves_only_for_restore(name, scenario));
-
-    let (first, others) = services.split_first()?;
-    let and_other_services = match others {
-        [only] => format!(" and {}", names.titled(only)),
-        _ => and_others(others.len(), "other service"),
-    };
-    let text = format!(
-        "{}: instances of {}{and_other_services} restart in another site, which assumes a stretched cluster",
-        names.equal_failures(&failure.name),
-        names.titled(first)
-    );
-    let finding = Remark::new("stretched_cluster", Effect::Doubt, text)
-        .advise("; if they cannot, set `placement.within: site`")
-        .about(Subject::service(first), format!("services.{first}.placement.within"))
-        .with("when", &failure.name)
-        .with("others", others);
-    Some(finding)
-}
-
-/// Returns whether a service has a restore, and data that cannot leave its site. A guest of such a service moves to
-/// another site only to be restored there, which assumes no stretched cluster.
-fn moves_only_for_restore(service: &str, scenario: &Scenario) -> bool {
-    scenario.services[service].restore.is_some() && scenario.volume(service).area() != Locality::Anywhere
 }
 
 /// A runbook step that fails harmfully (see [`is_harmful_failed_step`]), with the single failures after which it does.

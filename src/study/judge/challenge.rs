@@ -44,6 +44,7 @@ pub(super) fn raise_doubts(Measurement { report, alternatives }: Measurement, de
         conditions::settle(report, design);
         open_questions(report)
     });
+    ruling.challenge(|report| conditions::implied_links::raise_objections(report, design));
     ruling.challenge(|report| evidence::raise_objections(report, &design.scenario));
     ruling.describe(|report| findings::complete(report, design));
     ruling
@@ -102,7 +103,11 @@ fn open_questions(report: &Report) -> Vec<Objection> {
             if let Some(failure) = report.losses.iter().find(|failure| question.failure() == Some(&failure.label())) {
                 parts.push(VerdictPart::Failure(failure.name.clone()));
             }
-            objections.extend(Objection::to_parts(number, &parts, Doubt::OpenQuestion));
+            // A search for fixes takes an assumed time as confirmed, like a guess. It would otherwise pass over each
+            // small fix, which is close to the limit, and propose a larger one.
+            let doubt =
+                if question.kind == conditions::ASSUMED_TIME { Doubt::GuessedPass } else { Doubt::OpenQuestion };
+            objections.extend(Objection::to_parts(number, &parts, doubt));
         }
     }
     objections

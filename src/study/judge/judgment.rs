@@ -31,9 +31,9 @@ impl Judgment {
         self.ruling.into_report()
     }
 
-    /// Returns the report as it would be if the guesses in a list of applications were confirmed. A search for fixes
-    /// reads this report to tell an application that is at risk from one that is only unproven. It must not be shown to
-    /// the user.
+    /// Returns the report as it would be if the guesses, the assumed times and the implied links were confirmed. A
+    /// search for fixes reads this report to tell an application that is at risk from one that is only unproven. It
+    /// must not be shown to the user.
     pub fn with_guesses_confirmed(&self) -> Report {
         let mut ruling = self.ruling.clone();
         ruling.withdraw(&[Doubt::GuessedPass, Doubt::GuessedMiss, Doubt::UnconfirmedReading]);

@@ -7,7 +7,6 @@ use super::durability::{Destruction, destructible};
 use super::{CompiledObjective, ObjectiveSubject};
 use hadr_record::annual::{DataSet, LossKind, LossMeasures};
 use hadr_results::Kind;
-use hadr_results::objective::remark::{Effect, Remark};
 use hadr_scenario::Scenario;
 use hadr_scenario::model::Objective;
 use hadr_sim::Exposure;
@@ -80,21 +79,18 @@ impl Hazard {
 }
 
 impl CompiledObjective<'_> {
-    /// For a limit on the frequency of data loss, returns a note on a site whose destruction would count against the
-    /// limit, but which no stated failure destroys.
+    /// Returns the worst destruction of a site that would count against a limit on the frequency of data loss, among
+    /// the sites that `is_candidate` admits and that no stated failure destroys.
     pub(crate) fn site_never_destroyed(
         &self,
-        sets: &[DataSet],
-        scenario: &Scenario,
+        is_candidate: &dyn Fn(Component) -> bool,
         system: &System,
-    ) -> Option<Remark> {
-        self.objective.loss_limit()?;
-        let exposure = Exposure::new(scenario, system)?;
+    ) -> Option<Destruction> {
+        let exposure = Exposure::new(self.scenario, system)?;
+        let sets = LossMeasures::new(self.scenario, system).sets;
         let covered = sets.iter().filter(|set| self.covers_data(set, system));
-        let unstated = covered.filter_map(|set| self.unstated_destruction(Kind::Site, set, &exposure));
-        let worst = unstated.min_by(|a, b| b.loss.total_cmp(&a.loss))?;
-        let text = format!("{}, but no stated failure destroys it", worst.text());
-        Some(Remark::new("never_destroyed", Effect::NotCovered, text).with_all(worst))
+        let unstated = covered.filter_map(|set| self.unstated_destruction(Kind::Site, set, &exposure, is_candidate));
+        unstated.min_by(|a, b| b.loss.total_cmp(&a.loss))
     }
 
     /// Whether the objective might be missed if a data set had this hazard.
@@ -104,7 +100,7 @@ impl CompiledObjective<'_> {
         }
         // No replica helps against corruption, and a frequency also counts failures that coincide.
         let is_beyond_replicas = hazard.kind == Kind::Data || (self.objective.is_annual() && hazard.hits_primary);
-        is_beyond_replicas || self.unstated_destruction(hazard.kind, set, exposure).is_some()
+        is_beyond_replicas || self.unstated_destruction(hazard.kind, set, exposure, &|_| true).is_some()
     }
 
     fn covers_hazard(&self, kind: Kind) -> bool {
@@ -127,9 +123,15 @@ impl CompiledObjective<'_> {
         }
     }
 
-    /// Finds a component of this kind that no failure destroys, and whose destruction would count against the
+    /// Finds a candidate of this kind that no failure destroys, and whose destruction would count against the
     /// objective.
-    fn unstated_destruction(&self, kind: Kind, set: &DataSet, exposure: &Exposure) -> Option<Destruction> {
+    fn unstated_destruction(
+        &self,
+        kind: Kind,
+        set: &DataSet,
+        exposure: &Exposure,
+        is_candidate: &dyn Fn(Component) -> bool,
+    ) -> Option<Destruction> {
         let system = exposure.system;
         for component in destructible(Some(kind), set.service, system) {
             let survivor = exposure.survivor(set.service, component);
@@ -141,7 +143,10 @@ impl CompiledObjective<'_> {
                 None if self.limits_data_loss() => loss > self.limit(),
                 None => survivor.is_backup,
             };
-            if (counts_against_objective || loss.is_infinite()) && !system.can_harm_data(component) {
+            if (counts_against_objective || loss.is_infinite())
+                && !system.can_harm_data(component)
+                && is_candidate(component)
+            {
                 let subject = system.service(set.service).name.clone();
                 return Some(Destruction { subject, destroyed: system.name_of(component), loss });
             }

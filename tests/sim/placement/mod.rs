@@ -195,24 +195,18 @@ fn a_stretched_cluster_is_stated_where_guests_can_change_sites() {
           shop: {instances: {north: 1, south: 1}, runs_on: metal}
         users: {buyers: {count: 100, enter: shop}}";
     let path = "services.shop.placement.within";
-    for (setting, is_assumed, moves) in [
-        ("title=stretched", true, true),
-        ("services.shop.placement.within=null", true, true),
-        ("services.shop.placement.anti_affinity=host", true, true),
-        ("title=only a host fails", true, false),
-        ("services.shop.placement.within=site", false, false),
-        ("services.shop.placement.anti_affinity=site", false, false),
-        ("services.shop.placement.reschedule=never", false, false),
-        ("services.metal.reschedule=null", false, false),
+    for (setting, is_assumed) in [
+        ("title=stretched", true),
+        ("services.shop.placement.within=null", true),
+        ("services.shop.placement.anti_affinity=host", true),
+        ("services.shop.placement.within=site", false),
+        ("services.shop.placement.anti_affinity=site", false),
+        ("services.shop.placement.reschedule=never", false),
+        ("services.metal.reschedule=null", false),
     ] {
         let design = support::read(text, &[setting]).designs.remove(0);
-        let only = (!moves && is_assumed).then(|| "instance metal/1".into());
-        let report = run_failures(design, &RunOptions { trials: Some(0), only, ..RunOptions::default() });
+        let report = run_failures(design, &RunOptions { trials: Some(0), ..RunOptions::default() });
         let assumed = report.assumed.iter().any(|assumption| assumption.path == path && assumption.decides);
-        let found = report
-            .findings
-            .iter()
-            .any(|finding| finding.key == path && finding.text.contains("`placement.within: site`"));
-        assert_eq!((assumed, found), (is_assumed, moves), "{setting}");
+        assert_eq!(assumed, is_assumed, "{setting}");
     }
 }

@@ -441,11 +441,6 @@ services:
   db: {in: main, instances: 2, failover: patroni, copies: dr}
 users: {u: {count: 900, enter: web, fallback: spare}}
 ";
-    let load = format!("{text}objectives: {{o: {{utilization: 95%}}}}");
-    let report = judge(&load, &[]);
-    let note = note_of_kind(&report.objectives[0], "pools_without_capacity").expect("a note");
-    assert_eq!(note.data["pools"], serde_json::json!(["spare"]));
-    assert_no_note(&judge(&load, &["services.spare.capacity_each=2000 users"]), &["pools_without_capacity"]);
     let rpo = format!("{text}objectives: {{o: {{rpo: 1 min, after: disaster}}}}");
     assert_condition(&rpo, "taken_as_stateless", None, &["services.files.stateful=false"]);
     // A service that needs others is a middle tier, unless it is named like a data store.

@@ -148,9 +148,8 @@ fn check_conditions(cases: &Cases) {
         if design.is_missed_with(&[]) {
             return Ok(BTreeSet::new());
         }
-        let report = judge(text, &[]);
+        let report = judge(text, &["guessed=null"]);
         let mut kinds = field(&report, "kind");
-        kinds.retain(|kind| kind != "guessed");
         assert_eq!(report.objectives[0].verdict, if kinds.is_empty() { Held::Met } else { Held::Undecided }, "{text}");
         kinds.extend(out_of_scope(&report).into_iter().map(|(kind, _)| kind));
         let mut listed: BTreeSet<&str> = kinds.iter().map(String::as_str).collect();
@@ -161,19 +160,20 @@ fn check_conditions(cases: &Cases) {
         let mut expected = design.expected_kinds();
         assert_eq!(listed, expected, "{text}");
 
+        let with_guesses = judge(text, &[]);
         for (path, worse) in GUESSES {
             if design.is_missed_with(&[&format!("{path}={worse}")]) {
-                assert!(field(&report, "key").iter().any(|key| key == path), "{path} is missing:{text}");
+                assert!(field(&with_guesses, "key").iter().any(|key| key == path), "{path} is missing:{text}");
                 expected.insert("guessed");
             }
         }
 
         let accepts = "objectives.o.accepts=[features, undetected_corruption, common_cause, untested_backups, \
                        managed_service]";
-        let mut settling = vec![accepts, "assume.health_check.deep=true"];
+        let mut settling = vec![accepts, "assume.health_check.deep=true", "guessed=null"];
         settling.extend(design.is_rto.then_some("objectives.o.level=limited"));
         let settled = crate::support::run_with(text, &settling);
-        assert!(field(&settled, "kind").iter().all(|kind| kind == "guessed"), "{text}");
+        assert_eq!(field(&settled, "kind"), [""; 0], "{text}");
         assert_eq!((settled.objectives[0].verdict, out_of_scope(&settled)), (Held::Met, Vec::new()), "{text}");
         Ok(expected)
     });

@@ -4,6 +4,7 @@ mod dns;
 mod examples;
 mod generated;
 mod idle_waits;
+mod made_up;
 mod pod_room;
 mod profiles;
 mod simplified;

@@ -92,16 +92,3 @@ fn an_objective_without_after_covers_the_destruction_of_two_sites() {
     let verdict = run_with(&text, &[]).objectives.remove(0);
     assert_eq!((verdict.verdict, verdict.when.as_deref()), (Held::Missed, Some("it")));
 }
-
-#[test]
-fn a_stretched_cluster_is_found_in_an_incident_with_several_failures() {
-    let text = "hadr: 1
-places: {east: {failures: {}}, west: {failures: {}}}
-services:
-  hosts: {in: [east, west], instances: 4, reschedule: vmware-ha}
-  app: {runs_on: hosts, instances: 2}
-  other: {in: west}
-users: {staff: {count: 10, enter: app}}
-incidents: {it: {at: 1 h, outage: east, crash: other, for: 5 h}}";
-    assert!(run_with(text, &[]).findings.iter().any(|finding| finding.kind == "stretched_cluster"));
-}

@@ -22,7 +22,8 @@ fn with_person(keys: &str) -> String {
 fn only_a_long_decision_shortens_the_noticing() {
     let reports = read(&case(), &[]).designs.into_iter().map(run_mean_times);
     let outcomes = reports.map(|report| (report.objectives[0].verdict, report.objectives[0].value / MINUTE));
-    assert_eq!(Vec::from_iter(outcomes), [28.0, 23.5, 23.0].map(|minutes| (Held::Met, minutes)));
+    // Without `decide`, twice its default of 10 min would miss the limit.
+    assert_eq!(Vec::from_iter(outcomes), [(Held::Met, 28.0), (Held::Undecided, 23.5), (Held::Met, 23.0)]);
 }
 
 #[test]

@@ -22,12 +22,11 @@ fn timeline<'a>(report: &'a Report, when: &str) -> Vec<&'a str> {
 }
 
 #[test]
-fn a_crash_that_misses_the_copy_and_an_assumed_repair_are_findings() {
+fn a_crash_that_misses_the_copy_is_a_finding() {
     let report = run_mean_times(baseline(&read_text("tests/fixtures/answers/hosted-copies.yaml")));
     let line = "`crash: db` has no effect: already down, and it does not include `db/west`";
     assert_eq!(findings(&report, "no effect"), [format!("members: {line}")]);
     assert!(timeline(&report, "members").contains(&line));
-    assert_eq!(findings(&report, "assumed"), ["guest: app/1 is assumed to be down for 3 h; state `for` or `restart`"]);
 }
 
 #[test]
