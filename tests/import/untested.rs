@@ -26,5 +26,5 @@ fn a_list_with_an_unreadable_target_does_not_exit_with_0() {
     let chart = hadr_in(directory.path(), "chart s.yaml objectives -P study.year.trials=2 -o o.svg");
     let svg = std::fs::read_to_string(directory.path().join("o.svg")).expect(&chart.stderr);
     assert_says(&svg, &["0 of 2 applications are shown to meet their targets", "2 unproven"]);
-    assert_says(&svg, &["scanners", "data loss not judged (target n/a)"]);
+    assert_says(&svg, &["scanners", "not judged, target n/a"]);
 }

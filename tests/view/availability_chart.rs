@@ -3,7 +3,7 @@
 use super::charts::sizes;
 use super::examples::{pool, with_year};
 use super::row;
-use super::svg::{BLUE, GRAY, PIXELS, SKY, Svg};
+use super::svg::{BLUE, GRAY, PIXELS, Svg};
 use crate::support::{MustReplace, assert_near, assert_says, model};
 use hadr::Study;
 use hadr::results::{Metric, Report, Row};
@@ -52,19 +52,31 @@ fn end(svg: &Svg, name: &str) -> f64 {
 }
 
 #[test]
-fn every_feature_has_a_bar_with_its_cause_and_the_worst_comes_first() {
+fn features_that_bars_would_hide_are_dots_on_a_scale_of_nines_and_targets_come_first() {
     let report = run(SHOP);
     let svg = availability(&report);
-    let hours = |feature| total(&report, Some(feature)).value * YEAR / 3600.0;
-    let x = |hours| svg.x(hours, ["0", "2 days"], 48.0);
-    for feature in ["search", "pay"] {
-        assert_near!(end(&svg, feature), x(hours(feature)), PIXELS);
+    let [two, three] = ["99%", "99.9%"].map(|tick| svg.x(0.0, [tick, tick], 1.0));
+    let x = |unavailability: f64| two + (three - two) * (0.01 / unavailability).log10();
+    let names = ["pay", "search", "browse"];
+    assert!(names.map(|name| svg.text(name).y).is_sorted());
+    for (feature, (dot, _)) in names.into_iter().zip(svg.dots(9.0)) {
+        assert_near!(dot, x(total(&report, Some(feature)).value), PIXELS);
     }
-    assert!(["search", "pay", "browse"].map(|name| svg.text(name).y).is_sorted());
     let [[target, ..]] = svg.shapes("stroke-width=\"3\"")[..] else { panic!("one row has a target") };
-    assert_near!(target, x(0.005 * YEAR / 3600.0), PIXELS);
-    assert_says(&svg.words(), &["search index ", " h, meets 99.5%"]);
-    assert_says(&svg.title(), &["Availability of search is 9", "of downtime a year"]);
+    assert_near!(target, x(0.005), PIXELS);
+    assert_says(&svg.words(), &["pay target 99.5%", " h, meets", "no target index"]);
+    assert_says(&svg.title(), &["Availability of pay meets its target; downtime of search is 3."]);
+}
+
+/// `search` is down 0.2% of the time, which a bar can show beside 0.1%.
+#[test]
+fn features_of_one_magnitude_are_bars_with_a_key_to_their_causes() {
+    let report = run(&SHOP.must_replace("sla: 99%", "sla: 99.8%").must_replace("sla: 99.99%", "sla: 99.95%"));
+    let svg = availability(&report);
+    let zero = svg.text("0").x;
+    let [search, pay] = ["search", "pay"].map(|feature| total(&report, Some(feature)).value);
+    assert_near!(end(&svg, "pay"), zero + (end(&svg, "search") - zero) * pay / search, PIXELS);
+    assert_says(&svg.words(), &["bank web index"]);
 }
 
 #[test]
@@ -85,7 +97,7 @@ fn the_title_is_about_the_users_design_and_not_a_variant_or_its_predecessor() {
 fn one_user_group_keeps_the_targets_on_all_groups() {
     let report = run(&format!("{SHOP}what_if: {{cheap: {{services: {{bank: {{sla: 97%}}}}}}}}"));
     let svg = Svg::new(Chart::new(&report, Format::Svg).of("staff").availability(false));
-    assert_says(&svg.words(), &["pay", "meets 99.5%"]);
+    assert_says(&svg.words(), &["pay target 99.5%", " h, meets"]);
 }
 
 /// The designs of `sizes`, as if `compare` had read them from files.
@@ -109,7 +121,7 @@ fn designs_are_to_scale_against_one_line_and_say_what_else_rules_them_out() {
 }
 
 #[test]
-fn a_bar_has_its_two_largest_causes() {
+fn the_causes_of_one_subject_add_up_to_its_total() {
     let mut report = with_year(pool(5), 2e-4);
     for (cause, share) in [("web", 0.6), ("link", 0.3), ("dust", 0.005)] {
         report
@@ -119,9 +131,11 @@ fn a_bar_has_its_two_largest_causes() {
     let svg = availability(&report);
     // 0.02% of a year is 105 min.
     assert_says(&svg.words(), &["web 63 min", "link 32 min"]);
-    let [web, link, other] = [BLUE, SKY, GRAY].map(|color| svg.shapes(color)[0]);
+    let [web, link, other] = svg.shapes(BLUE)[..] else { panic!("three causes") };
     assert_near!(link[2] - link[0], (web[2] - web[0]) / 2.0, PIXELS);
     assert_near!(other[2] - other[0], (web[2] - web[0]) / 6.0, PIXELS);
+    assert_eq!([link[0], other[0]], [web[2], link[2]]);
+    assert_near!(other[2], end(&svg, "total"), PIXELS);
 }
 
 #[test]
@@ -137,7 +151,7 @@ fn no_downtime_is_a_bound_without_a_bar() {
     report.rows.last_mut().unwrap().interval = Some((0.0, 1e-5));
     let svg = availability(&report);
     assert!(svg.shapes(BLUE).is_empty());
-    assert_says(&svg.words(), &["over 99.999% meets: under 5.3 min"]);
+    assert_says(&svg.words(), &["over 99.999% down under 5.3 min a year meets 99.99%"]);
 }
 
 #[test]
@@ -164,7 +178,9 @@ study: {year: {trials: 8, horizon: 1 year, sampling: plain}}
     let words = svg.words();
     let in_hours = time(report.objectives[1].value * YEAR * 50.0 / 168.0);
     assert_says(&words, &["misses 99.8%", "excluding maintenance", "in service hours", &in_hours]);
-    assert_eq!(words.matches("maintenance of the web server").count(), 1, "{words}");
+    let below_legend = svg.texts().into_iter().filter(|text| text.y > 135.0);
+    let rows = Vec::from_iter(below_legend.map(|text| text.content)).join(" ");
+    assert_eq!(rows.matches("maintenance of the web server").count(), 1, "{words}");
     // A share of the service hours is another downtime than that share of the year.
     assert_says(&words, &["as a share of what each target allows"]);
 }

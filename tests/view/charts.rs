@@ -106,7 +106,7 @@ fn the_best_of_two_thousand_candidates_is_marked() {
     assert_near!(svg.bar("n=500", BLUE)[2], svg.x(5.0, ["$0", "$20,000"], 2.0), PIXELS);
     assert_says(
         &svg.words(),
-        &["n=499", "n=500 $50,000 meets all", "640 more designs not shown", "1,350 not simulated"],
+        &["n=499", "n=500 $50,000 meets all", "638 more designs not shown", "1,350 not simulated"],
     );
 }
 

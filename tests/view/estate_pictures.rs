@@ -60,7 +60,7 @@ fn every_picture_of_25_imported_applications_has_letters_of_10_points() {
     }
     for svg in all {
         assert!(svg.smallest_points() >= 10.0, "{}", svg.words());
-        assert_omits(&svg.texts()[0].content, &["…", "prod "]);
+        assert_omits(&svg.title(), &["…", "prod "]);
         assert_omits(&svg.words(), &["(rto)", "(rpo)"]);
         assert_says(&svg.words(), &["values to confirm"]);
     }
@@ -101,8 +101,8 @@ fn a_late_application_does_not_hide_its_data_loss() {
 fn misses_get_rows_first_and_those_left_out_are_counted() {
     let report = mean_times(&estate(16, |number| if number <= 13 { 1 } else { 24 }));
     let losses = Svg::new(chart(&report).losses());
-    assert_says(&losses.words(), &["Not shown: 5 missed, 4 others."]);
-    assert!(losses.shapes(PASS).is_empty());
+    assert_says(&losses.words(), &["4 more failures not shown"]);
+    assert_eq!([FAIL, PASS].map(|color| losses.shapes(color).len()), [12, 0]);
     let timeline = Svg::new(chart(&report).timeline(None)).words();
     assert_says(&timeline, &["Misses the objectives “RTO of app 13” (13 h, target 1 h)", "and 10 more"]);
 }
@@ -187,6 +187,9 @@ fn the_counts_of_a_title_are_in_the_drawing() {
     let text = estate(5, |_| 3).must_replace("of: app 5", "rpo: 1 h, of: app 5");
     let report = mean_times(&text.must_replace("of: app 1", "rpo: 1 h, of: app 1"));
     let svg = Svg::new(chart(&report).summary());
-    assert_says(&svg.words(), &["3 of 5 applications miss their targets", "2 late, 2 losing data", "3 miss 2 meet"]);
-    assert_eq!([FAIL, PASS].map(|color| svg.shapes(color).len()), [3, 2]);
+    assert_says(
+        &svg.words(),
+        &["3 of 5 applications miss their targets", "2 late, 2 losing data", "2 meet app 2, app 3"],
+    );
+    assert_eq!(svg.shapes(FAIL).len(), 4, "two times and two losses");
 }

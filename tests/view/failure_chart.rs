@@ -164,7 +164,9 @@ fn every_shipped_failure_has_a_clean_slide_with_the_end_of_its_first_outage() {
                 && is_immediate
                 && *end > 0.05
             {
-                assert_eq!(svg.row("0").split(" | ").nth(1), Some(&*time(*end)), "{path:?}: {}", course.when);
+                // Each step in which some users are back has its own time before that.
+                let steps = 1 + count(&svg, "still down");
+                assert_eq!(svg.row("0").split(" | ").nth(steps), Some(&*time(*end)), "{path:?}: {}", course.when);
                 outages += 1;
             }
         }

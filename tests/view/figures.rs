@@ -117,7 +117,7 @@ fn tabulated_and_plotted_values_are_those_of_a_direct_run() {
     }
 }
 
-/// The number of bars that were checked. Each ends just before the text of its verdict.
+/// The number of bars and dots that were checked. Each ends just before the text of its verdict.
 fn check_sides_in_rows(svg: &Svg) -> usize {
     let lines = [svg.shapes(DASH), svg.shapes("stroke=\"#222222\" stroke-width=\"3\"")].concat();
     let mut checked = 0;
@@ -126,6 +126,13 @@ fn check_sides_in_rows(svg: &Svg) -> usize {
         let mut first_words = text.content.split(", ").filter_map(|part| part.split([' ', ':']).next());
         let Some(word) = first_words.find(|word| ["meets", "misses"].contains(word)) else { continue };
         let distance = |shape: &[f64; 4]| (shape[1].midpoint(shape[3]) - text.y).abs();
+        // On a scale of nines, the better side is the right.
+        if let Some((dot, _)) = svg.dots(9.0).into_iter().find(|(_, y)| (y - text.y).abs() < 15.0) {
+            let mark = lines.iter().find(|line| distance(line) < 15.0).expect("a target")[0];
+            assert!(if word == "misses" { dot <= mark } else { dot >= mark }, "{}", svg.words());
+            checked += 1;
+            continue;
+        }
         let bars = svg.shapes("fill=\"#").into_iter();
         let mut parts = Vec::from_iter(bars.filter(|shape| shape[3] - shape[1] > 8.0 && shape[1] > 112.0));
         let Some(nearest) = parts.iter().map(distance).reduce(f64::min).filter(|nearest| *nearest < 15.0) else {

@@ -2,7 +2,7 @@
 
 use super::line;
 use super::svg::Svg;
-use crate::support::{assert_omits, assert_says, assert_snapshot, model, read_text};
+use crate::support::{assert_omits, assert_says, assert_snapshot, model, read_text, study_mean_times};
 use hadr::view::chart::{self, Chart, Format};
 use hadr::{Study, view};
 use std::path::Path;
@@ -50,8 +50,8 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
     }
 
     let availability = Svg::new(chart.availability(false));
-    assert_says(&availability.title(), &["Availability of conferences is 99.919%", "7.1 h of downtime a year"]);
-    assert_says(&availability.words(), &["2.7 min, meets 99.999%", "7.6 min, meets 99.99%"]);
+    assert_says(&availability.title(), &["meet their targets; downtime of conferences is 7.1 h a year"]);
+    assert_says(&availability.words(), &["calls target 99.999%", "2.7 min, meets", "7.6 min, meets"]);
     assert_eq!(Svg::new(chart.causes()).title(), "Lisbon's files server stops conferences for 7 h a year");
     assert_eq!(Svg::new(chart.load(None)).title(), "If Lisbon fails, Porto's front ends go from 47% to 94%");
     assert_says(
@@ -63,6 +63,10 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
             "No target covers conferences",
         ],
     );
+
+    let unpaired = model(&read_text(FLAGSHIP)).variant("no pairing").unwrap();
+    let failure = Chart::new(&study_mean_times(&unpaired), Format::Svg).failure(Some("site porto"));
+    assert_says(&Svg::new(failure).words(), &["none of the 7,500 users sent to Lisbon's directors is served"]);
 
     let timeline = String::from_utf8(chart.timeline(Some("Lisbon is lost")).unwrap()).unwrap();
     assert_says(&timeline, &["full service after 97 min", "Failback: down for 2.7 min, full service after 80 min"]);

@@ -1,11 +1,10 @@
 //! The charts of a list give each application its own figures, and add up no users.
 
-use super::svg::{AMBER, FAIL, PASS, Svg};
+use super::svg::{AMBER, FAIL, Svg};
 use crate::support::{MustReplace, assert_omits, assert_says, model, study_mean_times};
 use hadr::import::{Options, import_with};
 use hadr::view::chart::{Chart, Format};
 use hadr::{Model, Report, Study};
-use hadr_results::estate::{ApplicationState, applications};
 
 /// Each has its own team, so it is back 90 min after the disaster, plus its work and that of what it needs.
 const LIST: &str =
@@ -42,19 +41,14 @@ fn imported(list: &str) -> Model {
 }
 
 #[test]
-fn the_summary_has_a_square_for_each_application_and_the_gaps_with_their_reasons() {
+fn the_summary_has_a_row_for_each_miss_with_its_reason_and_names_the_others() {
     let report = report();
     let svg = Svg::new(chart(&report).summary());
     assert_says(&svg.title(), &["is destroyed, 2 of 6 applications miss their targets"]);
-    let all = applications(&report);
-    for (state, color) in
-        [(ApplicationState::Red, FAIL), (ApplicationState::Amber, AMBER), (ApplicationState::Green, PASS)]
-    {
-        assert_eq!(svg.shapes(color).len(), all.iter().filter(|one| one.state == state).count());
-    }
+    assert_eq!(svg.shapes(FAIL).len(), 2);
     assert_says(
         &svg.words(),
-        &["lab tier 1, Bo back in 4 h ", "(target 2 h)", "doors tier 2, Di never back (target 8 h)"],
+        &["lab Bo tier 1 4 h 30 min, target 2 h", "doors Di tier 2 never, target 8 h no copy survives", "archive"],
     );
     assert!(svg.text("doors").y < svg.text("ward").y, "red comes before amber");
     assert!(svg.smallest_points() >= 10.0);
@@ -76,9 +70,9 @@ fn slides_name_the_late_applications_of_the_first_tiers_and_count_the_others() {
     list += "wires,Bronze,99 h,2 h,backup,wires team,Failed\n";
     let report = study_mean_times(&imported(&list));
     let [summary, recovery] = [chart(&report).summary(), chart(&report).recovery(None)].map(Svg::new);
-    assert_says(&summary.words(), &["39 of 69", "Platinum", "pl08", "go01", "At risk: wires"]);
-    assert_eq!(summary.shapes(FAIL).len(), 3, "above 60 applications, each tier has a bar");
-    assert_says(&recovery.words(), &["39 of 69", "pl01", "pl08", "Not shown: 28 missed, 30 others."]);
+    assert_says(&summary.words(), &["39 of 69", "Platinum", "pl08", "go01", "27 more miss", "1 failed its test wires"]);
+    assert_eq!(summary.shapes(FAIL).len(), 12);
+    assert_says(&recovery.words(), &["39 of 69", "pl01", "pl08", "Not shown: 27 missed, 30 others."]);
     assert_eq!(chart(&report).of("tier 1").recovery(None), chart(&report).of("Gold").recovery(None));
 }
 
@@ -113,12 +107,15 @@ fn all_slides_have_the_counts_and_colors_of_the_headline_and_both_misses_of_an_a
     let [summary, recovery, changes] = slides.map(Svg::new);
     for svg in [&summary, &recovery, &changes] {
         assert_says(&svg.title(), &["2 of 5 applications miss their targets"]);
-        assert_says(&svg.words(), &["Blood Bank", "loses 7 days of data", "may lose 24 h of data"]);
         assert_omits(&svg.words(), &["prod"]);
     }
+    for svg in [&recovery, &changes] {
+        assert_says(&svg.words(), &["Blood Bank", "loses 7 days of data", "may lose 24 h of data"]);
+    }
     assert_says(&summary.words(), &["2 late, 1 losing data (1 both), 2 more at risk"]);
-    assert_says(&summary.words(), &["(target 4 h) loses 7 days of data (target 15 min)"]);
-    assert_eq!([FAIL, AMBER].map(|color| summary.shapes(color).len()), [2, 2]);
+    assert_says(&summary.words(), &["Blood Bank", "7 days, target 15 min", "perhaps 24 h, target 4 h"]);
+    assert_eq!(summary.shapes(FAIL).len(), 3, "two times and one loss are red");
+    assert!(summary.shapes(AMBER).len() >= 2);
     assert_eq!(changes.shapes(FAIL).len(), 2);
     assert_eq!(recovery.0.matches(&format!("{FAIL} font-weight")).count(), 2, "two times are red");
     assert_says(

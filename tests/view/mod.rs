@@ -66,6 +66,8 @@ mod requests;
 mod same_meaning;
 mod screens;
 #[cfg(feature = "charts")]
+mod slide_rules;
+#[cfg(feature = "charts")]
 mod slides;
 mod spelling;
 #[cfg(feature = "charts")]

@@ -107,7 +107,7 @@ fn the_cost_chart_counts_servers_without_prices_and_has_the_figure_asked_for() {
         &svg.words(),
         &["3 web servers headroom: 75% 3 servers meets all", "misses “headroom” (150% load, limit 80%)"],
     );
-    assert_near!(svg.bar("4 web servers", BLUE)[2], svg.x(4.0, ["0", "6"], 6.0), PIXELS);
+    assert_near!(svg.bar("4 web servers", BLUE)[2], svg.x(4.0, ["0", "10"], 10.0), PIXELS);
 }
 
 #[test]

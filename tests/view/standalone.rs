@@ -80,9 +80,12 @@ fn is_path(word: &str) -> bool {
     sections.iter().any(|section| word.trim_start_matches('(').strip_prefix(section).is_some_and(|key| !key.is_empty()))
 }
 
-/// A figure counts as one with its unit of time.
-fn count_words(svg: &Svg) -> usize {
-    let text = svg.words();
+/// The words of the title, the subtitle, the alerts and the source. A figure counts as one with its unit of time.
+fn count_prose(svg: &Svg) -> usize {
+    // The header, the legend and the sentences of the alerts are drawn before the body.
+    let texts = svg.texts();
+    let frame = texts.iter().take_while(|text| text.y < 125.0 || text.content.ends_with('.'));
+    let text = Vec::from_iter(frame.chain(texts.last()).map(|text| &*text.content)).join(" ");
     let words = Vec::from_iter(text.split(' ').map(|word| word.trim_end_matches(|c: char| !c.is_alphanumeric())));
     let is_unit = |pair: &&[&str]| {
         pair[0].ends_with(|c: char| c.is_ascii_digit()) && ["ms", "s", "min", "h", "days"].contains(&pair[1])
@@ -120,12 +123,12 @@ fn assert_stand_alone(report: &Report, all: Vec<Drawn>) {
             }
         }
         let lines = |from: f64, to: f64| texts.iter().filter(|text| (from..to).contains(&text.y)).count();
-        if [lines(0.0, 64.0), lines(64.0, 100.0)] != [1, 1] || lines(685.0, 720.0) > 1 {
+        if !(1..=2).contains(&lines(0.0, 64.0)) || lines(64.0, 100.0) != 1 || lines(685.0, 720.0) > 1 {
             faults.push(format!("`{kind}` has not one title, one subtitle and one source: {}", svg.words()));
         }
         let is_table = ["summary", "losses"].contains(&kind) || is_list(report) && kind == "objectives";
-        if !is_table && count_words(&svg) > 100 {
-            faults.push(format!("`{kind}` has {} words: {}", count_words(&svg), svg.words()));
+        if count_prose(&svg) > 100 {
+            faults.push(format!("`{kind}` has {} words of prose: {}", count_prose(&svg), svg.words()));
         }
         if let Some(width) = plot_width(&svg).filter(|width| !is_table && *width < 0.6 * 1280.0) {
             faults.push(format!("the plot of `{kind}` is {width} pixels wide"));

@@ -89,8 +89,11 @@ impl Svg {
         texts.into_iter().map(|text| text.content).collect::<Vec<_>>().join(" | ")
     }
 
+    /// All lines of the title, which lie above the subtitle.
     pub fn title(&self) -> String {
-        self.texts().remove(0).content
+        let mut texts = self.texts().into_iter();
+        let first = texts.next().expect("a title");
+        texts.take_while(|text| text.y < 70.0).fold(first.content, |title, text| title + " " + &text.content)
     }
 
     /// The left, top, right and bottom of the area with this style that is nearest to the height of a name.

@@ -7,7 +7,7 @@ use super::plot::{Plot, axis_height};
 use super::request::Chart;
 use super::rows::keep_first;
 use super::scale::Scale;
-use super::slide::{Area, Drawn, Frame, TEXT, first_brief, widest};
+use super::slide::{Area, Drawn, Frame, TEXT, widest};
 use crate::studies::capacity::{PoolLine, change, growth, lines};
 use hadr_core::phrase::{one_line, plural, some_of, truncate};
 use hadr_core::value::Share;
@@ -71,12 +71,7 @@ impl Chart<'_> {
         let missed = self.report.objectives.iter().filter(|objective| objective.verdict == Held::Missed);
         let missed = Vec::from_iter(missed.map(|objective| format!("“{}”", truncate(&objective.name, 40))));
         slide.alert_named("even the proposed design misses", &missed, Held::Missed);
-        let draft = first_brief(curves.len(), &|shown| {
-            let mut slide = slide.clone();
-            slide.omit(curves.len() - shown);
-            slide.draft(|area, body| draw(area, body, &curves[..shown], end))
-        });
-        draft?.picture(self.format)
+        slide.render(self.format, |area, body| draw(area, body, &curves, end))
     }
 
     /// The lines that have a curve, narrowed to the pool that `of` names, if any. Never empty.
@@ -101,14 +96,12 @@ fn title(result: &Capacity, curves: &[Curve]) -> String {
     let years = plural(result.years as usize, "year");
     let outcome = match (curves.iter().find_map(|curve| Some((curve, curve.runs_out?))), curves) {
         (Some((curve, month)), _) => {
-            format!(
-                "a failure takes {} past {} load {}",
-                truncate(&curve.names, 40),
-                Share(curve.headroom.limit),
-                when(month)
-            )
+            let Headroom { value, limit, .. } = *curve.headroom;
+            let is_at_limit = month <= 0.0 && value <= limit * (1.0 + 1e-9);
+            let direction = if is_at_limit { "to the limit of" } else { "past" };
+            format!("a failure takes {} {direction} {} load {}", curve.names, Share(limit), when(month))
         }
-        (None, [only]) => format!("the limit of {} is not reached in {years}", truncate(&only.names, 30)),
+        (None, [only]) => format!("the limit of {} is not reached in {years}", only.names),
         (None, _) => format!("none of these pools reaches its limit in {years}"),
     };
     format!("At {} growth a year, {outcome}", growth(result))

@@ -10,10 +10,16 @@ use hadr_core::phrase::{one_line, plural};
 use hadr_results::estate::{Application, Headline, applications, is_estate, objective_label};
 use hadr_results::{Held, Report};
 
-/// The worse verdict comes first, then a verdict that changes, and then a figure that does.
-type Rank = (usize, bool, bool);
 /// The most columns of a change in the title.
 const NAME: usize = 28;
+
+/// The order of the rows: first those whose verdict changes, then the worse verdict, and then a figure that changes.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    keeps_verdict: bool,
+    verdict: usize,
+    keeps_figure: bool,
+}
 
 struct Changes {
     /// What the bars measure.
@@ -21,6 +27,8 @@ struct Changes {
     /// `2 of 5 objectives are missed`, and that number before.
     count: String,
     count_before: usize,
+    /// Whether both designs have some subject.
+    has_pair: bool,
     rows: Vec<(Rank, Row)>,
 }
 
@@ -33,7 +41,8 @@ impl Chart<'_> {
         }
         let doubt = if is_incomplete(before) { "INCOMPLETE RUN BEFORE" } else { "" };
         let mut slide = self.slide(String::new(), doubt);
-        let Changes { about, count, count_before, mut rows } = if is_estate(before) || is_estate(self.report) {
+        let Changes { about, count, count_before, has_pair, mut rows } = if is_estate(before) || is_estate(self.report)
+        {
             of_applications([before, self.report], &mut slide)
         } else {
             of_objectives([before, self.report], &mut slide)
@@ -41,14 +50,13 @@ impl Chart<'_> {
         let at = usize::from(!doubt.is_empty());
         let listed = (!changes.is_empty()).then(|| TEXT.list(changes, 0.8 * BODY.width()));
         slide.subtitle.splice(at..at, listed.into_iter().chain([about.into()]));
-        if rows.iter().all(|(_, row)| row.bars.len() < 2) {
+        if !has_pair {
             return Err("this chart needs an objective or an application that both designs have".into());
         }
-        if !slide.has_own_title {
-            slide.title = format!("{count}{} ({count_before} before)", change(before, self.report));
-        }
+        slide.set_title(format!("{count}{} ({count_before} before)", change(before, self.report)));
         rows.sort_by_key(|(rank, _)| *rank);
-        gauges(rows.into_iter().map(|(_, row)| row).collect()).render(&slide, self.format)
+        let rows = rows.into_iter().map(|(rank, row)| Row { is_bold: !rank.keeps_verdict, ..row });
+        gauges(rows.collect()).render(&slide, self.format)
     }
 }
 
@@ -69,15 +77,24 @@ fn change(before: &Report, after: &Report) -> String {
 /// At least one of the designs has the subject.
 fn row(name: &str, [before, after]: [Option<Gauge>; 2], verdict: Option<Held>) -> (Rank, Row) {
     let is_same = |text: fn(&Gauge) -> &String| before.as_ref().map(text) == after.as_ref().map(text);
-    let rank = (verdict.unwrap_or(Held::Met).rank(), is_same(|one| &one.verb), is_same(|one| &one.result));
+    let is_unchanged = is_same(|one| &one.verb) && is_same(|one| &one.result) && is_same(|one| &one.limit);
+    let rank = Rank {
+        keeps_verdict: is_same(|one| &one.verb),
+        verdict: verdict.unwrap_or(Held::Met).rank(),
+        keeps_figure: is_unchanged,
+    };
     let mut row = Row { name: one_line(name), verdict, ..Row::default() };
     match (&before, &after) {
         (None, _) => row.details.push(Label::plain("new".into())),
         (_, None) => row.details.push(Label::plain("removed".into())),
         _ => {}
     }
-    row.bars.extend(before.map(|before| before.earlier_bar(after.as_ref())));
-    row.bars.extend(after.map(Gauge::bar));
+    if is_unchanged {
+        row.bars.extend(after.map(|after| Gauge { result: format!("{} as before", after.result), ..after }.bar()));
+    } else {
+        row.bars.extend(before.map(|before| before.earlier_bar(after.as_ref())));
+        row.bars.extend(after.map(Gauge::bar));
+    }
     (rank, row)
 }
 
@@ -98,7 +115,9 @@ fn of_objectives(reports: [&Report; 2], slide: &mut Slide) -> Changes {
     let (counts, state) = if is_any_missed { (count(Held::Missed), "missed") } else { (count(Held::Met), "met") };
     let all = plural(after.objectives.len(), "objective");
     let verb = if counts[1] == 1 { "is" } else { "are" };
-    Changes { about: ABOUT, count: format!("{} of {all} {verb} {state}", counts[1]), count_before: counts[0], rows }
+    let count = format!("{} of {all} {verb} {state}", counts[1]);
+    let has_pair = before.objectives.iter().any(|objective| after.objective(&objective.name).is_some());
+    Changes { about: ABOUT, count, count_before: counts[0], has_pair, rows }
 }
 
 fn of_applications(reports: [&Report; 2], slide: &mut Slide) -> Changes {
@@ -117,10 +136,12 @@ fn of_applications(reports: [&Report; 2], slide: &mut Slide) -> Changes {
         let pair = find(&application.name);
         let gauges = pair.map(|one| one.map(|one| estate::gauge(one, is_of_loss)));
         let (mut rank, mut row) = row(application.label(), gauges, pair[1].and_then(estate::concern));
-        // A row whose verdict changes matters more than the color of a pass.
-        rank.0 = pair[1].filter(|one| one.verdict == Some(Held::Missed)).map_or(usize::MAX, |one| one.state as usize);
+        rank.verdict =
+            pair[1].filter(|one| one.verdict == Some(Held::Missed)).map_or(usize::MAX, |one| one.state as usize);
         let [earlier, later] = pair.map(|one| one.filter(|one| one.loses_too_much()).and_then(|one| one.rpo.as_ref()));
-        rank.1 &= earlier.is_some() == later.is_some();
+        // A pass that only becomes proven matters less than a miss that remains.
+        let [old, new] = pair.map(|one| one.map(|one| (estate::concern(one), one.is_late(), one.loses_too_much())));
+        rank.keeps_verdict = old == new;
         if is_of_loss {
             if let Some(rto) = &application.rto
                 && application.is_late()
@@ -145,5 +166,6 @@ fn of_applications(reports: [&Report; 2], slide: &mut Slide) -> Changes {
         (misses, estate::MISS)
     };
     let about = if is_of_loss { "Data loss against each target" } else { "Recovery time against each target" };
-    Changes { about, count: estate::count_of(counts[1], &sides[1], state), count_before: counts[0], rows }
+    let has_pair = sides[0].iter().any(|one| find(&one.name)[1].is_some());
+    Changes { about, count: estate::count_of(counts[1], &sides[1], state), count_before: counts[0], has_pair, rows }
 }

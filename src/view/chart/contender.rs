@@ -5,6 +5,7 @@ use super::palette::{self, OCHER, SLATE};
 use super::scale::Scale;
 use super::slide::Label;
 use crate::designs::{boundary, recommendation, scorecards};
+use crate::failure::alike::group_alike;
 use crate::failure::effects::judged::is_rough;
 use crate::format::terms;
 use crate::objective::objectives::rough_mark;
@@ -215,6 +216,13 @@ pub(super) fn shortlist(mut all: Vec<Contender>, most: usize) -> Vec<Contender> 
     }
     all.truncate(most);
     all
+}
+
+/// One series for each measure: of several objectives on the same figure, the one with the lowest limit.
+pub(super) fn strictest(all: Vec<Series>) -> Vec<Series> {
+    let limit = |series: &Series| series.objective().map_or(f64::INFINITY, |objective| objective.limit);
+    let groups = group_alike(all, |a, b| a.measure == b.measure);
+    groups.into_iter().filter_map(|same| same.into_iter().min_by(|a, b| limit(a).total_cmp(&limit(b)))).collect()
 }
 
 /// A figure as the label of a point: an unavailability as an availability, with the digits that tell it from its target.

@@ -3,13 +3,13 @@
 use super::contender::{Contender, cards, headline, marked};
 use super::palette::{self, AMBER, BLUE, PURPLE, SKY};
 use super::request::Chart;
-use super::rows::{Bar, Part, RANKED, Row, Rows, Unit};
+use super::rows::{Bar, Part, ROWS, Row, Rows, Unit};
 use super::slide::Label;
 use crate::designs::recommendation::unpriced;
 use crate::designs::scorecards::{self, SMALL_SAMPLE, mark_meaning};
 use crate::format::terms;
 use crate::objective::commit_delay;
-use hadr_core::phrase::{plural, truncate};
+use hadr_core::phrase::plural;
 use hadr_results::comparison::series::Series;
 use hadr_results::figure::amount::count;
 use hadr_results::{Cost, Evaluation, Held, Report, Scorecard, Verdict};
@@ -31,12 +31,16 @@ impl Chart<'_> {
         let is_priced = shared_currency(&all).is_some();
         let mut ranked = all.clone();
         ranked.sort_by(|a, b| size(a, is_priced).total_cmp(&size(b, is_priced)));
+        // If a search has sized each variant, the choice is between the best sizes.
+        if ranked.iter().filter(|design| design.leads_variant && !design.settings.is_empty()).count() > 1 {
+            ranked.retain(|design| design.leads_variant || design.is_cheapest());
+        }
         let best = ranked.iter().position(|design| design.is_best).unwrap_or(0);
-        let end = (best + 1 + DEARER).max(RANKED).min(ranked.len());
+        let end = (best + 1 + DEARER).max(ROWS).min(ranked.len());
         // The best of each variant takes the row of a design that is further from the best of all.
         let mut shown: Vec<usize> = (0..ranked.len()).collect();
         shown.sort_by_cached_key(|&at| (at != best, !ranked[at].leads_variant, at >= end, at.abs_diff(end)));
-        shown.truncate(RANKED);
+        shown.truncate(ROWS);
         shown.sort_unstable();
         self.cost_bars(&all, &Vec::from_iter(shown.into_iter().map(|at| ranked[at].clone())), skipped)
     }
@@ -166,7 +170,7 @@ fn lowest(all: &[Contender], is_priced: bool) -> String {
     let sizes = || all.iter().map(|design| (design, size(design, is_priced)));
     match sizes().min_by(|a, b| a.1.total_cmp(&b.1)) {
         Some((design, least)) if sizes().any(|(_, size)| size > least) => {
-            format!("{}: {}", if is_priced { "Lowest cost" } else { "Fewest servers" }, truncate(&design.title, 60))
+            format!("{}: {}", if is_priced { "Lowest cost" } else { "Fewest servers" }, design.title)
         }
         Some((_, least)) if least > 0.0 => {
             format!("All designs have the same {}", if is_priced { "cost" } else { "number of servers" })

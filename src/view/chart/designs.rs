@@ -1,7 +1,9 @@
 //! Designs side by side with their verdicts: what each costs, or else the figure that decides between them.
 
 use super::bars;
-use super::contender::{BASELINE, Contender, ONE_DESIGN, caption, cards, headline, per_place, shortlist, with_label};
+use super::contender::{
+    BASELINE, Contender, ONE_DESIGN, caption, cards, headline, per_place, shortlist, strictest, with_label,
+};
 use super::cost::shared_currency;
 use super::palette::BLUE;
 use super::request::Chart;
@@ -89,7 +91,7 @@ impl Chart<'_> {
     /// The most relevant first.
     fn deciding_series(&self, designs: &[Contender]) -> Result<Vec<Series>, String> {
         let cards = cards(designs);
-        let mut all = self.select(Series::all(&cards), &cards)?;
+        let mut all = strictest(self.select(Series::all(&cards), &cards)?);
         all.sort_by_cached_key(|series| {
             let measure = &series.measure;
             (series.objective().is_none(), !measure.is_frequency(), !measure.counts_misses(), !measure.is_annual())

@@ -9,7 +9,7 @@ use crate::failure::alike::group_alike;
 use crate::format::table::Ink;
 use crate::objective::summary::share_of;
 use crate::topology::needs::needed_by;
-use hadr_core::phrase::{plural, some_of, truncate};
+use hadr_core::phrase::{plural, some_of};
 use hadr_core::spelling::same_name;
 use hadr_results::estate::{Application, ApplicationState, Counts, Headline, Reservation, TargetResult};
 use hadr_results::failure::topology::Caller;
@@ -17,9 +17,6 @@ use hadr_results::figure::amount::hours_beside;
 use hadr_results::objective::reason::ObstacleKind;
 use hadr_results::{Held, Report, obstacle_label};
 use plotters::style::RGBColor;
-
-/// The most columns of the occasion in a title, which leaves room for its count.
-const OCCASION: usize = 50;
 
 /// The result and the target that give an application its verdict: `5 h, RTO 4 h` or `loses 24 h, RPO 4 h`.
 pub(super) fn deciding_figure(application: &Application) -> String {
@@ -87,18 +84,17 @@ impl Chart<'_> {
         };
         let misses = all.iter().filter(|one| one.counts_as_late() || one.counts_as_losing());
         let by_site = group_alike(misses.filter_map(|one| one.site.as_ref()), |a, b| a == b);
-        // The title names one of several sites only if all misses are there.
+        // The title names one of several sites only if its loss decides all misses.
         let sites = if let [same] = &by_site[..] { std::slice::from_ref(same[0]) } else { &headline.sites[..] };
         let title = match sites {
-            [only] => format!("If {} is destroyed, {count}", truncate(&names::place(self.report, only), OCCASION)),
-            [_, _, ..] => format!("{count} if their own site is destroyed"),
-            [] if headline.occasion.is_empty() => count,
-            [] => format!("{}, {count}", truncate(&headline.occasion, OCCASION)),
+            [only] => format!("If {} is destroyed, {count}", names::place(self.report, only)),
+            _ if headline.occasion.is_empty() => count,
+            _ => format!("{}, {count}", headline.occasion),
         };
         let mut slide = self.slide(title, about);
         if by_site.len() > 1 {
-            let counts = by_site.iter().map(|same| format!("{} in {}", same.len(), same[0]));
-            slide.subtitle.push(format!("misses: {}", some_of(counts, 2)));
+            let counts = by_site.iter().map(|same| format!("{} with the loss of {}", same.len(), same[0]));
+            slide.subtitle.push(some_of(counts, 2));
         }
         slide.noun = "application";
         alert_others(headline, &mut slide);

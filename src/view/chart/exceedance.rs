@@ -40,11 +40,11 @@ impl Chart<'_> {
         // Results converted from 0.1 have a distribution for only some user groups.
         let mut all = self.annual_entries()?.into_iter().map(|entry| entry.elapsed(report));
         let entry = all
-            .find(|entry| rows_of(entry, Metric::Exceedance).next().is_some())
+            .find(|entry| entry.rows_of(Metric::Exceedance).next().is_some())
             .ok_or("the result has no complete years: set `study.year.horizon` to a year or more")?;
         let judged = entry.objective.as_ref().filter(|objective| objective.value == entry.figure.value);
         let breach = judged.and_then(|objective| Some((objective.limit, yearly_breach(report, objective)?)));
-        let p95 = rows_of(&entry, Metric::P95Downtime).next().map(|row| row.value);
+        let p95 = entry.rows_of(Metric::P95Downtime).next().map(|row| row.value);
         let of = entry.figure.id.measure.feature.iter().map(|feature| format!(" of {feature}")).collect::<String>();
         let (title, mark) = match (breach, p95) {
             (Some((limit, row)), _) => {
@@ -108,10 +108,6 @@ impl Chance {
     }
 }
 
-fn rows_of<'a>(entry: &'a Entry, metric: Metric) -> impl Iterator<Item = &'a Row> {
-    entry.rows.iter().filter(move |row| row.metric == metric && entry.figure.id.has_subject_of(row))
-}
-
 /// The share of years that miss an objective.
 fn yearly_breach<'a>(report: &'a Report, objective: &Verdict) -> Option<&'a Row> {
     let mut breaches = report.rows.iter().filter(|row| row.metric == Metric::Breach && row.of == objective.name);
@@ -124,7 +120,7 @@ fn yearly_breach<'a>(report: &'a Report, objective: &Verdict) -> Option<&'a Row>
 /// the one that other views state, so it bounds those on both of its sides, and each bounds the next.
 fn chances(entry: &Entry, mark: Option<Chance>) -> Vec<Chance> {
     let mut all = Vec::from_iter(mark);
-    for row in rows_of(entry, Metric::Exceedance) {
+    for row in entry.rows_of(Metric::Exceedance) {
         if let Some(&(downtime, _)) = LIMITS.iter().find(|(_, text)| row.because.as_deref() == Some(text))
             && mark.is_none_or(|mark| (downtime / mark.downtime - 1.0).abs() > 0.1)
         {

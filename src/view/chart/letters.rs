@@ -18,6 +18,9 @@ pub struct Letters {
     pub color: RGBColor,
 }
 
+/// The size of letters that are 10 pt on a slide of 13.33 inches.
+pub(super) const TEN_POINTS: f64 = 13.4;
+
 pub const INK: RGBColor = RGBColor(34, 34, 34);
 pub const SOFT: RGBColor = RGBColor(100, 100, 100);
 
@@ -88,6 +91,24 @@ impl Letters {
     /// The same [`lines`](Self::lines), each with this style. An empty text has none.
     pub(super) fn styled_lines(self, text: &str, max_width: f64, most: usize) -> Vec<(String, Self)> {
         self.lines(text, max_width, most).into_iter().filter(|line| !line.is_empty()).map(|line| (line, self)).collect()
+    }
+
+    /// The whole text in a box, with the largest letters that allow it: these, or down to ten points. Only then is it
+    /// truncated. Every box has room for one line.
+    pub(super) fn shrunk_lines(self, text: &str, width: f64, height: f64) -> Vec<(String, Self)> {
+        let text = &one_line(text);
+        let most = |letters: Self| ((height / (1.15 * letters.size)) as usize).max(1);
+        let mut letters = self;
+        while letters.size > TEN_POINTS && !letters.holds(text, width, most(letters)) {
+            letters.size = (letters.size - 1.0).max(TEN_POINTS);
+        }
+        letters.styled_lines(text, width, most(letters))
+    }
+
+    /// Whether `most` lines of `max_width` pixels hold the whole text.
+    pub(super) fn holds(&self, text: &str, max_width: f64, most: usize) -> bool {
+        unbreakable(text).iter().all(|word| self.width(word) <= max_width)
+            && self.lines(text, max_width, usize::MAX).len() <= most
     }
 
     /// Replaces characters with `…` until the text fits. `end(kept)` is how many of the kept characters follow the `…`.

@@ -15,6 +15,7 @@ mod designs;
 mod estate;
 mod exceedance;
 mod fallback;
+mod figures;
 mod letters;
 mod limits;
 mod load;

@@ -6,7 +6,7 @@ use super::letters::{Letters, SOFT};
 use super::palette::{self, GRAY, tint};
 use super::paper::{At, Paper};
 use super::request::Chart;
-use super::rows::{Rows, Unit, positions};
+use super::rows::{Bar, Row, Rows, Unit, positions};
 use super::slide::{BOLD, Frame, NOTE};
 use crate::format::terms::{self, capitalized};
 use hadr_core::numerals::number;
@@ -81,7 +81,10 @@ impl Chart<'_> {
         slide.notes.extend(terms::omitted_causes(report));
         if is_rare {
             let mut rows = cause_rows(&causes, 1.0, &percent);
-            rows.retain(|_| !causes.is_empty());
+            if causes.is_empty() {
+                let bar = Bar::new(missed.value, GRAY, share_of_periods_text(missed));
+                rows = vec![Row::new(format!("below {target}"), bar)];
+            }
             rows.iter_mut().for_each(|row| row.bars[0].verdict.clear());
             return Some(Rows::new(rows, Unit::Share).render(&slide, self.format));
         }

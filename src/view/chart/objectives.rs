@@ -17,7 +17,7 @@ use crate::objective::objectives;
 use crate::objective::reason_lines;
 use crate::objective::selection::RemarkSelection;
 use crate::objective::summary::{Judgment, Summary, share_of_own_limit};
-use hadr_core::phrase::{one_line, plural, truncate};
+use hadr_core::phrase::{one_line, plural};
 use hadr_core::seconds::YEAR;
 use hadr_core::value::Share;
 use hadr_results::estate::{is_list, objective_label};
@@ -65,7 +65,6 @@ impl Chart<'_> {
         let mut slide = self.slide(title(report, &verdicts), ABOUT);
         slide.noun = "objective";
         if let Some(finding) = finding {
-            slide.is_table = true;
             slide.alert(finding, INK);
         }
         slide.alert_design(report, &Vec::from_iter(verdicts.iter().map(|objective| &*objective.name)));
@@ -147,7 +146,7 @@ fn title(report: &Report, objectives: &[&Verdict]) -> String {
         Held::Untested => "untested",
     };
     let [result, limit] = amounts(report, worst);
-    let name = truncate(&objective_label(report, worst), 40);
+    let name = objective_label(report, worst);
     match (same, objectives.len()) {
         (1, _) if result.is_empty() => format!("“{name}” is {state}"),
         (1, _) => format!("“{name}” is {state}: {result}, against {limit}"),

@@ -4,7 +4,7 @@ use super::estate::{self, tier_name, tier_title};
 use super::names;
 use super::palette::{BLUE, GRAY, MUTED, OCHER, PURPLE, SKY, VIOLET};
 use super::request::Chart;
-use super::rows::{Bar, Part, RANKED, Row, Rows, Unit};
+use super::rows::{Bar, Part, ROWS, Row, Rows, Unit};
 use crate::failure::which::which_drawn;
 use crate::format::terms::{capitalized, not_covered};
 use crate::objective::summary::share_of;
@@ -50,7 +50,7 @@ impl Chart<'_> {
         let applications = applications(report);
         let schedule = schedule(report, &applications, when)?;
         let headline = Headline::of(report, &applications);
-        // The headline of several sites counts each application in the loss of its own.
+        // The headline of several sites counts each application in its own worst disaster.
         let is_by_site = is_estate(report) && when.is_none() && self.of.is_none() && headline.sites.len() > 1;
         let own_schedule = |one: &Application| report.schedule(one.disaster.as_ref().filter(|_| is_by_site)?);
         let all = entries(report, &applications, &|one| own_schedule(one).unwrap_or(schedule));
@@ -65,7 +65,7 @@ impl Chart<'_> {
             return self.uncovered_recovery(schedule, &entries, &applications);
         }
         let about = if is_by_site {
-            "Recovery time if its own site is lost; black marks are targets"
+            "Recovery time in the worst loss of a site; black marks are targets"
         } else {
             "Recovery time; black marks are targets"
         };
@@ -90,7 +90,7 @@ impl Chart<'_> {
             slide.notes.push("mean times; verdicts are on random trials of all covered failures".into());
         }
         let rows = Vec::from_iter(entries.iter().map(|entry| entry.row(report, &applications)));
-        let longest = longest(&entries[..entries.len().min(RANKED)]);
+        let longest = longest(&entries[..entries.len().min(ROWS)]);
         Rows { longest, ..Rows::new(rows, Unit::Seconds) }.render(&slide, self.format)
     }
 

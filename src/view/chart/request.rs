@@ -16,12 +16,13 @@ pub struct Chart<'a> {
     pub(super) format: Format,
     pub(super) title: Option<&'a str>,
     pub(super) of: Option<&'a str>,
+    pub(super) page: Option<usize>,
 }
 
 impl<'a> Chart<'a> {
     /// Starts a chart of a report. A method such as [`timeline`](Self::timeline) draws it.
     pub fn new(report: &'a Report, format: Format) -> Self {
-        Self { report, format, title: None, of: None }
+        Self { report, format, title: None, of: None, page: None }
     }
 
     /// Replaces the title that states the result.
@@ -32,6 +33,12 @@ impl<'a> Chart<'a> {
     /// Shows this objective, feature, user group or pool, instead of the one that decides.
     pub fn of(self, name: impl Into<Option<&'a str>>) -> Self {
         Self { of: name.into(), ..self }
+    }
+
+    /// Draws this one of the [`summary_pages`](Self::summary_pages), from 0, for a deck that has them all.
+    #[doc(hidden)]
+    pub fn page(self, page: usize) -> Self {
+        Self { page: Some(page), ..self }
     }
 
     /// Whether `of` is this name.

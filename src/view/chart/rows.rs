@@ -1,7 +1,9 @@
 //! The layout that most charts share: a name and a bar in each row, on one linear axis, with each value at its mark.
+//! Rows with too few different values for that, and no limit to stand against, are drawn as figures.
 
 use super::Format;
-use super::letters::{INK, Letters, SOFT};
+use super::figures::{self, KeyFigure};
+use super::letters::{INK, Letters, SOFT, TEN_POINTS};
 use super::limits::Limit;
 use super::palette;
 use super::plot::{LINE, Plot, axis_height};
@@ -15,8 +17,10 @@ use plotters::style::text_anchor::HPos;
 
 /// The most rows that can be read.
 pub(super) const MOST: usize = 30;
-/// The most rows that have room for two lines each.
-pub(super) const RANKED: usize = 10;
+/// The most rows of a slide, unless the user asks for all.
+pub(super) const ROWS: usize = 12;
+/// Bars need so many different values.
+const LEAST_VALUES: usize = 3;
 /// The limit of one bar beyond so many times the longest bar would squeeze them all, and stays off the axis.
 const STRETCH: f64 = 2.0;
 /// In pixels: the widest name, which leaves 60% of the slide to the plot; the thickest bar; and the gap beside a text.
@@ -86,6 +90,8 @@ pub(super) struct Rows<'a> {
     pub lines: Vec<Limit>,
     /// A longer bar is broken.
     pub longest: f64,
+    /// Further rows are only named or counted.
+    pub most: usize,
 }
 
 impl Part {
@@ -115,6 +121,16 @@ impl Row {
         Self { name, bars: vec![bar], ..Self::default() }
     }
 
+    /// Its only bar, in words.
+    fn figure(&self) -> KeyFigure {
+        let bar = &self.bars[0];
+        let mut details = vec![Label { text: bar.verdict.clone(), color: bar.color.unwrap_or(SOFT) }];
+        details.extend(self.details.iter().cloned());
+        details.push(Label::plain(bar.aside.clone()));
+        let value = Label { text: bar.value.clone(), color: bar.color.unwrap_or(INK) };
+        KeyFigure { value, name: one_line(&self.name), details }
+    }
+
     fn is_dispensable(&self) -> bool {
         !self.is_bold && matches!(self.verdict, None | Some(Held::Met))
     }
@@ -122,64 +138,47 @@ impl Row {
 
 impl<'a> Rows<'a> {
     pub fn new(rows: Vec<Row>, unit: Unit<'a>) -> Self {
-        Self { rows, unit, lines: Vec::new(), longest: f64::INFINITY }
+        Self { rows, unit, lines: Vec::new(), longest: f64::INFINITY, most: ROWS }
     }
 
-    /// With as much as the words of a slide allow, or with all that can be read if the slide is a table.
+    /// The subjects of the title get rows first, and then the misses.
     pub fn render(mut self, slide: &Slide, format: Format) -> Result<Vec<u8>, String> {
-        let mut design = slide.design.clone();
-        let most = if slide.is_table { MOST } else { RANKED + 2 };
-        let mut hidden = keep_first(&mut self.rows, most, |_, row| (!row.is_bold, row.is_dispensable()));
-        loop {
-            let mut slide = slide.clone();
-            slide.omit_rows(&hidden);
-            let parts = Vec::from_iter(self.rows.iter().flat_map(|row| &row.bars).flat_map(|bar| &bar.parts));
-            slide.legend.retain(|(color, _)| parts.iter().any(|part| part.color == *color && part.from != part.to));
-            // A single color needs no key.
-            if slide.legend.len() == 1 {
-                slide.legend.clear();
-            }
-            slide.design.clone_from(&design);
-            let draft = slide.draft(|area, body| self.draw(area, body))?;
-            // The name of the design is the first to go.
-            if draft.is_brief() || design.take().is_none() && !self.shorten(&mut hidden) {
-                return draft.picture(format);
-            }
+        let hidden = keep_first(&mut self.rows, self.most, |_, row| (!row.is_bold, row.is_dispensable()));
+        let mut slide = slide.clone();
+        slide.omit_rows(&hidden);
+        slide.legend.retain(|(color, _)| self.parts().any(|part| part.color == *color && part.from != part.to));
+        // A single color needs no key.
+        if slide.legend.len() == 1 || self.are_figures() {
+            slide.legend.clear();
         }
+        slide.render(format, |area, body| self.draw(area, body))
     }
 
-    /// Leaves out what matters least. Returns whether there was anything.
-    fn shorten(&mut self, hidden: &mut Vec<Row>) -> bool {
-        /// So many rows matter more than the labels of their parts, and so few more than anything.
-        const USUAL: usize = 7;
-        const FEWEST: usize = 2;
-        let rows = &mut self.rows;
-        let dispensable = rows.iter().rposition(Row::is_dispensable);
-        let has_labels = |row: &Row| row.bars.iter().any(|bar| bar.parts.iter().any(|part| !part.label.is_empty()));
-        if let Some(at @ 1..) = rows.iter().rposition(|row| !row.remark.is_empty()) {
-            rows[at].remark.clear();
-        } else if let Some(at) = dispensable.filter(|_| rows.len() > USUAL) {
-            hidden.insert(0, rows.remove(at));
-        } else if let Some(at @ 1..) = rows.iter().rposition(has_labels) {
-            for bar in &mut rows[at].bars {
-                bar.aside.clear();
-                bar.parts.iter_mut().for_each(|part| part.label.clear());
-            }
-        } else if let Some(first) = rows.first_mut().filter(|row| !row.remark.is_empty()) {
-            first.remark.clear();
-        } else if rows.len() > FEWEST {
-            let last = rows.iter().rposition(|row| !row.is_bold).unwrap_or(rows.len() - 1);
-            hidden.insert(0, rows.remove(dispensable.unwrap_or(last)));
-        } else {
-            return false;
-        }
-        true
+    fn parts(&self) -> impl Iterator<Item = &Part> {
+        self.rows.iter().flat_map(|row| &row.bars).flat_map(|bar| &bar.parts)
     }
 
-    fn draw(&self, area: &Area, body: Frame) -> Drawn {
+    /// Whether bars would have too few different lengths, and no limit to stand against.
+    fn are_figures(&self) -> bool {
+        let is_plain = |row: &Row| matches!(&row.bars[..], [only] if only.limit.is_none() && only.interval.is_none());
+        let starts = self.parts().map(|part| part.from).filter(|from| *from > 0.0);
+        let mut values = Vec::from_iter(self.parts().map(|part| part.to).chain(starts));
+        values.sort_by(f64::total_cmp);
+        values.dedup_by(|later, earlier| *later <= 1.001 * *earlier);
+        values.len() < LEAST_VALUES
+            && self.lines.is_empty()
+            && self.rows.len() <= ROWS
+            && self.rows.iter().all(is_plain)
+    }
+
+    pub fn draw(&self, area: &Area, body: Frame) -> Drawn {
+        if self.are_figures() {
+            return figures::draw(area, body, &Vec::from_iter(self.rows.iter().map(Row::figure)));
+        }
         let top = body.top + 6 + (LINE + 4) * self.lines.len().min(2) as i32;
         let mut frame = Frame { top, bottom: body.bottom - axis_height(&self.scale(1.0, 1.0)), ..body };
-        let layout = Layout::new(frame.height() / self.rows.len().max(1) as f64);
+        let most_bars = self.rows.iter().map(|row| row.bars.len()).max().unwrap_or(1);
+        let layout = Layout::new(frame.height() / self.rows.len().max(1) as f64, most_bars);
         let names = layout.names(&self.rows);
         let widths = names.iter().flatten().map(|(text, letters)| letters.width(text));
         frame.left += (widths.fold(0.0, f64::max) + GAP) as i32 + 2;
@@ -285,12 +284,13 @@ struct Layout {
 }
 
 impl Layout {
-    fn new(height: f64) -> Self {
+    fn new(height: f64, bars: usize) -> Self {
         let size = match height {
+            _ if bars > 1 && height < 24.0 * bars as f64 => TEN_POINTS,
             90.0.. => 19.0,
             60.0.. => 17.0,
             24.0.. => 16.0,
-            _ => 13.4,
+            _ => TEN_POINTS,
         };
         Self { height, letters: Letters { size, ..TEXT } }
     }
@@ -310,15 +310,26 @@ impl Layout {
             let most = room.saturating_sub(row.details.len()).clamp(1, 3);
             let wrapped = [0.8, 1.0].map(|share| letters.lines(&one_line(&row.name), share * NAMES, usize::MAX));
             let fits = |lines: &Vec<String>| lines.len() <= most && lines.join(" ") == row.name;
-            let name = wrapped.into_iter().find(fits).unwrap_or_else(|| vec![shortened]);
-            let mut lines = Vec::from_iter(name.into_iter().map(|line| (line, letters)));
+            let mut lines = match wrapped.into_iter().find(fits) {
+                Some(name) => Vec::from_iter(name.into_iter().map(|line| (line, letters))),
+                None => self.small_name(row, letters).unwrap_or_else(|| vec![(shortened, letters)]),
+            };
             // The last details matter most.
-            for Label { text, color } in &row.details[row.details.len().saturating_sub(room - lines.len())..] {
+            for Label { text, color } in
+                &row.details[row.details.len().saturating_sub(room.saturating_sub(lines.len()))..]
+            {
                 lines.push((self.small().name(text, NAMES), Letters { color: *color, ..self.small() }));
             }
             all.push(lines);
         }
         all
+    }
+
+    /// A long name in smaller letters, if those hold all of it.
+    fn small_name(self, row: &Row, letters: Letters) -> Option<Vec<Line>> {
+        let small = Letters { size: TEN_POINTS, ..letters };
+        let most = ((self.height / (1.27 * TEN_POINTS)) as usize).clamp(1, 3);
+        small.holds(&row.name, NAMES, most).then(|| small.styled_lines(&one_line(&row.name), NAMES, most))
     }
 
     fn remark_height(self, row: &Row) -> f64 {
@@ -389,7 +400,7 @@ impl Painter<'_, '_> {
             for part in bar.parts.iter().filter(|part| part.from != part.to) {
                 let [from, to] = [part.from, part.to].map(|value| self.x(plot, value));
                 // A bar too short for a pixel is still no zero.
-                let least = if part.from == 0.0 { 3 } else { 0 };
+                let least = if part.from == 0.0 || bar.parts.len() == 1 && part.from < part.to { 3 } else { 0 };
                 fill(from.min(to), from.max(to).max(from + least), part.color)?;
             }
             if bar.end() > self.reach {

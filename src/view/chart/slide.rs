@@ -1,5 +1,5 @@
-//! The frame of every chart: a 16:9 slide with a title of one line that states the finding, a subtitle that states the
-//! measure, and one line on the source. It has at most `WORDS` words and figures, unless it is a table.
+//! The frame of every chart: a 16:9 slide with a title that states the finding, a subtitle that states the measure, and
+//! one line on the source. Notes are added only while this prose has at most `WORDS` words; the body does not count.
 
 use super::Format;
 use super::canvas::{Canvas, SLIDE, font};
@@ -22,15 +22,15 @@ pub(super) type Drawn<T = ()> = Result<T, DrawingAreaErrorKind<Infallible>>;
 pub(super) const TEXT: Letters = Letters { size: 16.0, bold: false, color: INK };
 pub(super) const BOLD: Letters = Letters { bold: true, ..TEXT };
 pub(super) const NOTE: Letters = Letters { size: 14.0, color: SOFT, ..TEXT };
-/// The size of letters that are 10 pt on a slide of 13.33 inches.
-pub(super) const TEN_POINTS: f64 = 13.4;
 
 /// Between the subtitle and the source. A legend and alerts take a part of it.
 pub(super) const BODY: Frame = Frame { left: 40, top: 112, right: 1240, bottom: 672 };
 const WORDS: usize = 100;
 
-/// The sizes of a title: at most, at least with an optional clause, and at least.
+/// The sizes of a title of one line: at most, at least with an optional clause, and at least.
 const TITLE_SIZES: [f64; 3] = [28.0, 24.0, 20.0];
+/// In pixels: the height of a title of several lines.
+const TITLE_HEIGHT: f64 = 64.0;
 /// In pixels: the height of the legend and of a line of alerts, and the gap between their items.
 const LEGEND: i32 = 30;
 const ALERT: i32 = 22;
@@ -102,8 +102,6 @@ pub(super) struct Slide {
     pub cautions: Vec<String>,
     /// What follows there as far as it has room, the most important first.
     pub notes: Vec<String>,
-    /// Whether any number of words is allowed.
-    pub is_table: bool,
     /// In pixels, for a diagram that no slide can hold.
     pub extra_height: i32,
     /// What a row is, for the count of those that are left out.
@@ -119,7 +117,8 @@ pub(super) struct Draft {
     paper: Paper,
     cautions: Vec<String>,
     notes: Vec<String>,
-    most_words: usize,
+    /// The most words that the line of the source may have.
+    room: usize,
     /// In pixels.
     pub size: (f64, f64),
 }
@@ -159,10 +158,17 @@ impl Slide {
         slide
     }
 
+    /// Replaces the title, unless the user has chosen it.
+    pub fn set_title(&mut self, title: String) {
+        if !self.has_own_title {
+            self.title = title;
+        }
+    }
+
     /// Continues the title, if it stays large. Returns whether it does.
     pub fn extend_title(&mut self, clause: &str) -> bool {
         let longer = format!("{}; {clause}", self.title);
-        let fits = !self.has_own_title && Letters { size: TITLE_SIZES[1], ..BOLD }.width(&longer) <= BODY.width();
+        let fits = !self.has_own_title && is_short_title(&longer);
         if fits {
             self.title = longer;
         }
@@ -211,15 +217,11 @@ impl Slide {
         }
     }
 
-    pub fn render(&self, format: Format, body: impl FnOnce(&Area, Frame) -> Drawn) -> Result<Vec<u8>, String> {
-        self.draft(body)?.picture(format)
-    }
-
     /// With a body that plotters draws.
-    pub fn draft(&self, body: impl FnOnce(&Area, Frame) -> Drawn) -> Result<Draft, String> {
+    pub fn render(&self, format: Format, body: impl FnOnce(&Area, Frame) -> Drawn) -> Result<Vec<u8>, String> {
         let (mut draft, frame) = self.blank();
         body(&Canvas(&mut draft.paper).into_drawing_area(), frame).map_err(|error| error.to_string())?;
-        Ok(draft)
+        draft.picture(format)
     }
 
     /// Without a body, and with the frame that is left for it.
@@ -236,18 +238,22 @@ impl Slide {
             cautions.push(format!("{} not shown", plural(self.hidden, &format!("more {}", self.noun))));
         }
         cautions.extend(self.cautions.iter().cloned());
-        let most_words = if self.is_table { usize::MAX } else { WORDS };
+        let room = WORDS.saturating_sub(paper.words());
         let size = (SLIDE.0.into(), f64::from(SLIDE.1) + f64::from(self.extra_height));
         let notes = self.notes.iter().chain(&self.unread).cloned().collect();
-        (Draft { paper, cautions, notes, most_words, size }, Frame { top, bottom, ..BODY })
+        (Draft { paper, cautions, notes, room, size }, Frame { top, bottom, ..BODY })
     }
 
     fn draw_header(&self, paper: &mut Paper) {
         let left = BODY.left.into();
         let title = one_line(&self.title);
         let fitting = 0.999 * BOLD.size * BODY.width() / BOLD.width(&title);
-        let letters = Letters { size: fitting.clamp(TITLE_SIZES[2], TITLE_SIZES[0]), ..BOLD };
-        paper.text(&letters.name(&title, BODY.width()), (left, 44.0), At::Left, letters);
+        if fitting >= TITLE_SIZES[2] {
+            paper.text(&title, (left, 44.0), At::Left, Letters { size: fitting.min(TITLE_SIZES[0]), ..BOLD });
+        } else {
+            let lines = Letters { size: TITLE_SIZES[1], ..BOLD }.shrunk_lines(&title, BODY.width(), TITLE_HEIGHT);
+            paper.lines(&lines, (left, 38.0), At::Left, lines.first().map_or(0.0, |(_, letters)| 1.15 * letters.size));
+        }
 
         let letters = Letters { size: 18.0, ..NOTE };
         let mut subtitle = String::new();
@@ -257,7 +263,9 @@ impl Slide {
                 subtitle = longer;
             }
         }
-        paper.text(&letters.fit(&subtitle, BODY.width()), (left, 84.0), At::Left, letters);
+        for (line, letters) in letters.shrunk_lines(&subtitle, BODY.width(), 0.0) {
+            paper.text(&line, (left, 84.0), At::Left, letters);
+        }
     }
 
     /// Returns where the body begins.
@@ -302,18 +310,11 @@ impl Draft {
         &mut self.paper
     }
 
-    /// Whether its words leave room for the source and the cautions.
-    pub fn is_brief(&self) -> bool {
-        let source: usize = self.cautions.iter().map(|text| words(text)).sum();
-        self.paper.words() + source <= self.most_words
-    }
-
     pub fn picture(mut self, format: Format) -> Result<Vec<u8>, String> {
-        let room = self.most_words.saturating_sub(self.paper.words());
         let mut source = Vec::from_iter(self.cautions.iter().map(|text| as_sentence(text))).join(" ");
         for note in &self.notes {
             let longer = format!("{source} {}", as_sentence(note));
-            if words(&longer) <= room && NOTE.width(&longer) <= BODY.width() {
+            if words(&longer) <= self.room && NOTE.width(&longer) <= BODY.width() {
                 source = longer;
             }
         }
@@ -322,15 +323,9 @@ impl Draft {
     }
 }
 
-/// The first brief one of the drafts with `most` items, one fewer, and so on down to one.
-pub(super) fn first_brief(most: usize, draft: &dyn Fn(usize) -> Result<Draft, String>) -> Result<Draft, String> {
-    for items in (2..=most).rev() {
-        let draft = draft(items)?;
-        if draft.is_brief() {
-            return Ok(draft);
-        }
-    }
-    draft(1)
+/// Whether a title fits one line in large letters.
+pub(super) fn is_short_title(title: &str) -> bool {
+    Letters { size: TITLE_SIZES[1], ..BOLD }.width(title) <= BODY.width()
 }
 
 /// One line on what the scenario has under `unmodeled`: its only text, or else the services that have any.
@@ -346,7 +341,7 @@ fn as_sentence(text: &str) -> String {
     terms::sentence(text.trim_end_matches('.'))
 }
 
-pub(super) fn has_default_rates(report: &Report) -> bool {
+fn has_default_rates(report: &Report) -> bool {
     report.assumed.iter().any(|one| one.path.starts_with("assume.") && one.path.ends_with(".mtbf"))
 }
 

@@ -59,6 +59,12 @@ impl Chart<'_> {
             }
             rows.push(row);
         }
+        if rows.is_empty() {
+            rows.push(Row::new(
+                "double failures that are worse than their parts".into(),
+                Bar::new(0.0, BLUE, "0".into()),
+            ));
+        }
         Rows::new(rows, Unit::Share).render(&slide, self.format)
     }
 }

@@ -2,28 +2,33 @@
 
 use super::bars::{length, limit, unit};
 use super::contender::{caption, quantity, with_label};
+use super::figures::{self, KeyFigure};
+use super::letters::INK;
 use super::limits::Limit;
 use super::names;
 use super::palette::{self, AMBER, BLUE, OCHER};
 use super::request::Chart;
-use super::rows::{Bar, Part, Row, Rows, keep_first};
-use super::slide::{Label, Slide};
+use super::rows::{Bar, Part, ROWS, Row, Rows, keep_first};
+use super::slide::{BODY, Label, Slide, TEXT};
 use crate::designs::scorecards::{mark, mark_meaning};
 use crate::format::terms;
 use crate::studies::sensitivity::{Amounts, is_complement, source};
-use hadr_core::phrase::{plural, some_of, truncate};
+use hadr_core::phrase::{plural, some_of};
 use hadr_results::comparison::series::{Point, Series};
 use hadr_results::estate::objective_label;
 use hadr_results::studies::sensitivity::{Sensitivity, Swing};
 use hadr_results::{Held, Report};
 
-/// The most inputs that have room for two bars each.
-const ROWS: usize = 6;
-/// The most columns of the names in a title.
-const NAME: usize = 56;
-/// As shares of the widest swing: the least that ties with it, and the least that gets a row.
+/// The most inputs with a row, unless more of them change the verdict.
+const INPUTS: usize = 6;
+/// The most bytes of two names that share a title.
+const NAMES: usize = 56;
+/// The least share of the widest swing that ties with it.
 const TIED: f64 = 0.9;
+/// The least swing that gets a row, as a share of the baseline or of the widest swing, whichever is less.
 const VISIBLE: f64 = 0.05;
+/// A bar beyond so many times the baseline and the limit is broken, since it would hide all others.
+const LONGEST: f64 = 2.5;
 
 impl Chart<'_> {
     /// The figure of an objective whose verdict some input changes; or else of the one with the least margin that some
@@ -46,20 +51,25 @@ impl Chart<'_> {
             values.clone().fold(0.0, f64::max) - values.fold(f64::INFINITY, f64::min)
         };
         let widest = swings.first().map_or(0.0, span);
-        swings.retain(|swing| reverses(swing) || widest.is_infinite() || span(swing) >= VISIBLE * widest);
-        let hidden = keep_first(&mut swings, ROWS, |position, swing| position > 0 && !reverses(swing));
+        let scale = if baseline.figure.value > 0.0 { widest.min(baseline.figure.value) } else { widest };
+        swings.retain(|swing| reverses(swing) || scale.is_infinite() || span(swing) >= VISIBLE * scale);
+        let most = (swings.iter().filter(|swing| reverses(swing)).count() + INPUTS / 2).clamp(INPUTS, ROWS);
+        let hidden = keep_first(&mut swings, most, |position, swing| position > 0 && !reverses(swing));
         let shown = &swings[..];
         let tied = shown.iter().filter(|swing| span(swing) >= TIED * widest);
-        let tied = Vec::from_iter(tied.map(|swing| truncate(&name(self.report, swing), NAME)));
+        let tied = Vec::from_iter(tied.map(|swing| name(self.report, swing)));
         let title = match &tied[..] {
             [] => "No input has a significant effect when halved or doubled".into(),
             [only] => format!("{} is most sensitive to {only}", subject(series)),
-            [one, other] if one.len() + other.len() <= NAME => {
+            [one, other] if one.len() + other.len() <= NAMES => {
                 format!("{} is most sensitive to {one} and {other}", subject(series))
             }
             _ => format!("{} is about equally sensitive to {} inputs", subject(series), tied.len()),
         };
-        let mut slide = self.slide(title, &format!("{}, with each input halved and doubled", caption(series)));
+        // A long subject, such as the applications of an objective, is in the title already.
+        let is_repeated = !tied.is_empty() && TEXT.width(&caption(series)) > BODY.width() / 2.0;
+        let measure = if is_repeated { quantity(series).into() } else { caption(series) };
+        let mut slide = self.slide(title, &format!("{measure}, with each input halved and doubled"));
         if held(baseline) == Some(Held::Missed) && !is_reversible(series) {
             slide.subtitle.push("none alone reaches the target".into());
         }
@@ -77,15 +87,19 @@ impl Chart<'_> {
         if weak > 0 {
             slide.notes.push(format!("{} with little or no effect", plural(weak, "other input")));
         }
-        if shown.is_empty() {
-            return slide.render(self.format, |_, _| Ok(()));
-        }
         let amounts = Amounts::new(baseline, shown);
+        if shown.is_empty() {
+            let value = Label { text: format!("{}{}", mark(series, baseline), amounts.text(baseline)), color: INK };
+            let figure = KeyFigure { value, name: "with any one input halved or doubled".into(), details: Vec::new() };
+            return slide.render(self.format, |area, body| figures::draw(area, body, &[figure]));
+        }
         let label = format!("now {}{}", mark(series, baseline), amounts.text(baseline));
         let mut lines = vec![Limit { value: length(series, baseline.figure.value), label }];
         lines.extend(limit(self.report, series));
         let rows = Vec::from_iter(shown.iter().map(|swing| row(self.report, series, swing, &amounts, &mut slide)));
-        Rows { lines, ..Rows::new(rows, unit(series)) }.render(&slide, self.format)
+        let last_line = lines.iter().map(|line| line.value).fold(0.0, f64::max);
+        let longest = if last_line > 0.0 { LONGEST * last_line } else { f64::INFINITY };
+        Rows { lines, longest, ..Rows::new(rows, unit(series)) }.render(&slide, self.format)
     }
 }
 
@@ -100,7 +114,7 @@ fn is_reversible(series: &Series) -> bool {
 }
 
 fn subject(series: &Series) -> String {
-    let name = truncate(&terms::series(series), 60);
+    let name = terms::series(series);
     match quantity(series) {
         quantity if caption(series) == quantity || quantity.ends_with(&name) => quantity.into(),
         quantity if name.ends_with(')') => format!("{quantity} for {name}"),

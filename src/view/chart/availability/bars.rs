@@ -3,8 +3,8 @@
 use super::entry::{Cause, Entry};
 use crate::chart::limits::Limit;
 use crate::chart::palette::{self, BLUE, GRAY, MUTED, SKY, SLATE};
-use crate::chart::rows::{Bar, Part, Row, Rows, Unit};
-use crate::chart::slide::{Label, Slide};
+use crate::chart::rows::{Bar, Part, ROWS, Row, Rows, Unit};
+use crate::chart::slide::{BODY, Slide, TEXT};
 use crate::chart::subject::default_rates;
 use crate::format::terms;
 use hadr_core::value::Share;
@@ -14,13 +14,15 @@ use plotters::style::RGBColor;
 
 /// A bar beyond so many times the largest allowance is broken.
 const LONGEST: f64 = 5.0;
-/// Each cause keeps its color in all bars. Further causes are slate.
+/// Each cause keeps its color in all bars. Further causes are gray, with the small ones.
 const COLORS: [RGBColor; 5] = [BLUE, SKY, MUTED[0], MUTED[1], MUTED[2]];
 /// The least share of a cause that has its own part of a bar, and its own row.
-const LEAST_PART: f64 = 0.05;
+pub(super) const LEAST_PART: f64 = 0.05;
 const LEAST_ROW: f64 = 0.01;
 /// A bar below this share of the longest is too short to be split.
 const LEAST_SPLIT: f64 = 0.025;
+/// A row whose bar and target are below this share of the longest bar is a sliver.
+const SLIVER: f64 = 0.05;
 const CAUSE_ROWS: usize = 6;
 
 /// What the axis measures.
@@ -35,9 +37,14 @@ pub(super) enum Axis {
 
 impl Axis {
     pub fn of(entries: &[Entry]) -> Self {
-        let plain = if entries.iter().any(|entry| entry.figure.id.is_weighted) { Self::Demand } else { Self::Time };
+        let plain = Self::plain(entries);
         let has_targets = entries.iter().all(|entry| entry.limit().is_some_and(|limit| limit > 0.0));
         if has_targets && plain.shared_limit(entries).is_none() { Self::Allowance } else { plain }
+    }
+
+    /// In the unit of the figures themselves.
+    pub fn plain(entries: &[Entry]) -> Self {
+        if entries.iter().any(|entry| entry.figure.id.is_weighted) { Self::Demand } else { Self::Time }
     }
 
     pub fn measure(self) -> &'static str {
@@ -48,7 +55,7 @@ impl Axis {
         }
     }
 
-    fn length(self, entry: &Entry, unavailability: f64) -> f64 {
+    pub fn length(self, entry: &Entry, unavailability: f64) -> f64 {
         match self {
             Self::Time => entry.figure.id.measure.seconds(unavailability),
             Self::Demand => unavailability,
@@ -63,22 +70,43 @@ impl Axis {
     /// The line for all rows, if they have the same target.
     fn shared_limit(self, entries: &[Entry]) -> Option<Limit> {
         let first = entries.first()?;
-        let value = self.limit(first).filter(|limit| entries.iter().all(|entry| self.limit(entry) == Some(*limit)))?;
-        let allowed = first.limit()?;
-        Some(match self {
-            Self::Time => Limit::allowance(&first.figure.id.measure, allowed),
-            Self::Demand => Limit { value, label: format!("{} allows {}", Share(1.0 - allowed), percent(allowed)) },
-            Self::Allowance => Limit { value, label: "allowed".into() },
-        })
+        let is_shared = entries.iter().all(|entry| self.limit(entry) == self.limit(first));
+        Some(self.line(first, first.limit().filter(|_| is_shared)?))
     }
 
-    fn unit(self) -> Unit<'static> {
+    /// The line of a target that allows this unavailability.
+    pub fn line(self, entry: &Entry, allowed: f64) -> Limit {
+        let value = self.length(entry, allowed);
+        match self {
+            Self::Time => Limit::allowance(&entry.figure.id.measure, allowed),
+            Self::Demand => Limit { value, label: format!("{} allows {}", Share(1.0 - allowed), percent(allowed)) },
+            Self::Allowance => Limit { value, label: "allowed".into() },
+        }
+    }
+
+    /// The interval of an entry, if that includes its target.
+    pub fn deciding_interval(self, entry: &Entry) -> Option<(f64, f64)> {
+        let [_, low, high] = entry.figure.extent();
+        (low..high).contains(&entry.limit()?).then(|| (self.length(entry, low), self.length(entry, high)))
+    }
+
+    pub fn unit(self) -> Unit<'static> {
         match self {
             Self::Time => Unit::Seconds,
             Self::Demand => Unit::Share,
             Self::Allowance => Unit::Limits,
         }
     }
+}
+
+/// Whether bars would show some of the entries, or their targets, only as slivers. A line for all rows prevents that,
+/// since the bars far beyond it are broken.
+pub(super) fn has_slivers(entries: &[Entry]) -> bool {
+    let axis = Axis::of(entries);
+    let ends = entries.iter().map(|entry| axis.length(entry, entry.figure.value).max(axis.limit(entry).unwrap_or(0.0)));
+    let longest = ends.clone().fold(0.0, f64::max);
+    let is_sliver = |end: f64| 0.0 < end && end < SLIVER * longest;
+    entries.len() <= ROWS && axis.shared_limit(entries).is_none() && ends.clone().any(is_sliver)
 }
 
 /// A bar for each entry, with its availability and its verdict.
@@ -89,7 +117,7 @@ pub(super) fn against_targets(report: &Report, entries: &[Entry], slide: &mut Sl
     let is_far = |entry: &Entry| axis.length(entry, entry.figure.value) > 2.0 * LONGEST * allowance;
     let breaks = allowance > 0.0 && (line.is_some() || entries.iter().any(is_far));
     let longest = if breaks { LONGEST * allowance } else { f64::INFINITY };
-    let mut rows = by_cause(report, entries, axis, longest);
+    let mut rows = by_cause(report, entries, axis, longest, slide);
     for (row, entry) in rows.rows.iter_mut().zip(entries) {
         let bar = &mut row.bars[0];
         let target = entry.limit().filter(|_| line.is_none() || axis == Axis::Allowance);
@@ -109,33 +137,24 @@ pub(super) fn against_targets(report: &Report, entries: &[Entry], slide: &mut Sl
         };
         bar.color = entry.verdict().map(|held| palette::of_verdict(Some(held)));
         bar.limit = axis.limit(entry).filter(|_| line.is_none());
-        let [_, low, high] = entry.figure.extent();
-        if entry.limit().is_some_and(|limit| (low..high).contains(&limit)) {
-            bar.interval = Some((axis.length(entry, low), axis.length(entry, high)));
-        }
+        bar.interval = axis.deciding_interval(entry);
     }
     if rows.rows.iter().any(|row| row.bars[0].limit.is_some()) {
         slide.subtitle.push("black marks are targets".into());
-    }
-    // A single bar that is too short for the names of its causes has room for them below.
-    if let [only] = entries
-        && let total = axis.length(only, only.figure.value)
-        && let causes @ [_, _, ..] = &only.causes(report)[..]
-        && total < allowance / 3.0
-    {
-        rows.rows[0].is_bold = true;
-        rows.rows[0].details.push(Label::plain("all causes".into()));
-        rows.rows[0].bars[0].aside.clear();
-        let causes = cause_rows(&causes[..causes.len().min(3)], total, &|share| amount(only, share));
-        rows.rows.extend(causes.into_iter().map(|row| Row { name: format!("from {}", row.name), ..row }));
     }
     rows.lines.extend(line);
     rows
 }
 
-/// A bar for each entry, with its downtime. The parts of a bar beyond `longest` keep their proportions.
-pub(super) fn by_cause(report: &Report, entries: &[Entry], axis: Axis, longest: f64) -> Rows<'static> {
-    let mut colored: Vec<String> = Vec::new();
+/// A bar for each entry, with its downtime. The parts of a bar beyond `longest` keep their proportions. The legend of
+/// the slide names every color, since a short part has no room for its label.
+pub(super) fn by_cause(
+    report: &Report,
+    entries: &[Entry],
+    axis: Axis,
+    longest: f64,
+    slide: &mut Slide,
+) -> Rows<'static> {
     let mut rows = Vec::new();
     let length = |entry: &Entry| axis.length(entry, entry.figure.value).min(1.001 * longest);
     let ends = entries.iter().map(|entry| length(entry).max(axis.limit(entry).unwrap_or(0.0)));
@@ -146,13 +165,10 @@ pub(super) fn by_cause(report: &Report, entries: &[Entry], axis: Axis, longest: 
         let causes = entry.causes(report);
         let mut from = 0.0;
         for cause in causes.iter().take(2).filter(|cause| cause.share >= LEAST_PART && total >= shortest_split) {
-            if !colored.contains(&cause.name.bare) {
-                colored.push(cause.name.bare.clone());
-            }
-            let color = colored.iter().zip(COLORS).find(|(name, _)| **name == cause.name.bare);
+            let Some(color) = color_of(&cause.name.bare, slide) else { break };
             let to = (from + cause.share * total).min(total);
             let label = format!("{} {}", cause.label(), amount(entry, cause.share));
-            bar.parts.push(Part { from, to, color: color.map_or(SLATE, |(_, color)| color), label });
+            bar.parts.push(Part { from, to, color, label });
             from = to;
         }
         bar.parts.push(Part::new(from, total, if from == 0.0 { SLATE } else { GRAY }));
@@ -162,7 +178,22 @@ pub(super) fn by_cause(report: &Report, entries: &[Entry], axis: Axis, longest: 
         let row = Row::new(entry.name.clone(), bar);
         rows.push(Row { details: entry.details.clone(), is_bold: entry.is_bold, verdict: entry.verdict(), ..row });
     }
+    slide.legend.push((GRAY, "other causes".into()));
     Rows { longest, ..Rows::new(rows, axis.unit()) }
+}
+
+/// The color of a cause in the legend, to which it is added. None if the legend is full.
+fn color_of(cause: &str, slide: &mut Slide) -> Option<RGBColor> {
+    if let Some((color, _)) = slide.legend.iter().find(|(_, name)| name == cause) {
+        return Some(*color);
+    }
+    let color = *COLORS.get(slide.legend.len())?;
+    let width: f64 = slide.legend.iter().map(|(_, name)| TEXT.width(name)).sum();
+    if width + TEXT.width(cause) > 0.7 * BODY.width() {
+        return None;
+    }
+    slide.legend.push((color, cause.into()));
+    Some(color)
 }
 
 /// A share of the downtime of an entry.

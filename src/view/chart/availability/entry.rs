@@ -7,8 +7,9 @@ use crate::chart::names::{self, Noun};
 use crate::chart::slide::Label;
 use crate::format::basis::by_kind;
 use crate::format::terms;
+use hadr_core::numerals::magnitude;
 use hadr_results::comparison::series::Series;
-use hadr_results::figure::amount::{beside, time, yearly};
+use hadr_results::figure::amount::{availability, availability_decimals, beside, time, yearly};
 use hadr_results::figure::basis::{AssumedKind, Basis};
 use hadr_results::figure::cut_set::{CauseKind, CutSet};
 use hadr_results::objective::decision::{Measured, decide};
@@ -24,6 +25,8 @@ pub(in crate::chart) struct Entry<'a> {
     pub rows: &'a [Row],
     /// The strictest objective that covers it.
     pub objective: Option<Verdict>,
+    /// The limits of the other objectives on the same figure.
+    pub looser: Vec<f64>,
     pub is_conditional: bool,
     /// The share of downtime that a list or another design states as a target.
     pub stated: Option<f64>,
@@ -55,6 +58,7 @@ impl<'a> Entry<'a> {
             figure,
             rows,
             objective: objective.cloned(),
+            looser: Vec::new(),
             is_conditional: false,
             stated: None,
             against_stated: None,
@@ -105,13 +109,26 @@ impl<'a> Entry<'a> {
         })
     }
 
-    /// With the digits that tell it from a target that it misses.
+    /// With the digits that tell it from a target that it misses, and otherwise with those that its interval earns.
     pub fn availability(&self) -> String {
         let Figure { value, interval, .. } = self.figure;
         match self.limit() {
             Some(limit) if value > limit => beside(Metric::Unavailability, "1", value, limit),
-            _ => yearly(value, interval).availability,
+            limit => match within_precision(&self.figure) {
+                Some(rounded) if limit.is_none_or(|limit| rounded <= limit) => availability(rounded),
+                _ => yearly(value, interval).availability,
+            },
         }
+    }
+
+    /// Whether its share of downtime is one of the whole year, in clock time.
+    pub fn counts_whole_year(&self) -> bool {
+        !self.figure.id.is_weighted && self.figure.id.measure.counted_share() == 1.0
+    }
+
+    /// Its own rows with this metric.
+    pub fn rows_of(&self, metric: Metric) -> impl Iterator<Item = &'a Row> {
+        self.rows.iter().filter(move |row| row.metric == metric && self.figure.id.has_subject_of(row))
     }
 
     /// Per year, in the hours that count. None if demand weighs it.
@@ -168,6 +185,25 @@ impl<'a> Entry<'a> {
         causes.sort_by(|a, b| b.share.total_cmp(&a.share));
         causes
     }
+}
+
+/// An unavailability whose last digit is the first of its error. None if the usual text has no more digits than that.
+fn within_precision(figure: &Figure) -> Option<f64> {
+    let [value, low, high] = figure.extent();
+    if value <= 0.0 || high <= low {
+        return None;
+    }
+    // These count the decimals of a percentage.
+    let first = -magnitude(100.0 * value);
+    let earned = (-magnitude(50.0 * (high - low))).max(first).max(0);
+    if earned >= availability_decimals(value, (first + 1).max(0)) {
+        return None;
+    }
+    let step = 10_f64.powi(-2 - earned);
+    // An availability is never rounded up to a common target.
+    let steps =
+        if availability_decimals(value, earned) > earned { (value / step).ceil() } else { (value / step).round() };
+    Some(steps * step)
 }
 
 /// The causes of the annual figure that an objective judges.
@@ -243,6 +279,21 @@ pub(super) fn of_groups(report: &Report) -> Vec<Entry<'_>> {
     let rank = |entry: &Entry| entry.verdict().unwrap_or(Held::Met).rank();
     entries.sort_by(|a, b| rank(a).cmp(&rank(b)).then(b.figure.value.total_cmp(&a.figure.value)));
     entries
+}
+
+/// One entry for each figure, with the target that matters most. The others become its `looser` ones.
+pub(super) fn by_subject(all: Vec<Entry<'_>>) -> Vec<Entry<'_>> {
+    let is_same = |a: &FigureId, b: &FigureId| a.of == b.of && a.measure.covers(&b.measure, b.of.as_deref());
+    let mut kept: Vec<Entry> = Vec::new();
+    for entry in all {
+        let id = &entry.figure.id;
+        match kept.iter_mut().find(|other| is_same(&other.figure.id, id) || is_same(id, &other.figure.id)) {
+            Some(first) if first.limit() != entry.limit() => first.looser.extend(entry.limit()),
+            Some(_) => {}
+            None => kept.push(entry),
+        }
+    }
+    kept
 }
 
 /// The first user group of each feature and objective, under the name of the feature. The service as a whole is left

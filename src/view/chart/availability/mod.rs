@@ -4,12 +4,15 @@ mod agreements;
 mod applications;
 pub(super) mod bars;
 pub(super) mod entry;
+mod nines;
+mod overview;
 mod title;
 
-use super::contender::{Contender, cards, shortlist};
+use super::contender::{Contender, cards, shortlist, strictest};
 use super::names;
 use super::request::Chart;
 use super::rows::{self, Rows, Unit};
+use super::slide::Slide;
 use super::subject::NO_YEAR;
 use crate::annual::year;
 use crate::format::terms;
@@ -23,7 +26,8 @@ use hadr_results::{Comparison, Held, Metric, Report, Scorecard};
 use std::cmp::Reverse;
 
 impl<'a> Chart<'a> {
-    /// The downtime of each design, or else of each feature or user group, by cause and against its target. With `full`,
+    /// The downtime of each design, or else of each feature or user group, by cause and against its target. A
+    /// single subject also gets its typical year and its worst failure. With `full`,
     /// that of all groups and features of this design. Otherwise a sweep is drawn as such, and an objective on the
     /// periods that miss a target as those periods.
     pub fn availability(&self, full: bool) -> Result<Vec<u8>, String> {
@@ -33,13 +37,18 @@ impl<'a> Chart<'a> {
         }
         if !full
             && let Some(comparison) = &report.comparison
+            && sensitivity_of(comparison).is_none()
             && let Some(picture) = self.of_comparison(comparison)?
         {
             return Ok(picture);
         }
         let mut entries = match self.of_applications() {
             Some(entries) => entries,
-            None => self.annual_entries()?,
+            None => {
+                let mut entries = self.annual_entries()?;
+                entries.sort_by_key(|entry| entry.limit().is_none());
+                entries
+            }
         };
         let has_groups = entries.iter().any(|entry| entry.figure.id.of != entries[0].figure.id.of);
         let has_features = entries.iter().any(|entry| entry.feature() != entries[0].feature());
@@ -47,16 +56,29 @@ impl<'a> Chart<'a> {
         if is_by_feature {
             entries = entry::by_feature(entries);
         }
-        let whose = if is_by_feature && has_groups { ", for the worst user group" } else { "" };
-        let about = format!("{}, by cause{whose}", Axis::of(&entries).measure());
-        let mut slide = self.annual_slide(String::new(), &about, &entries[0].figure);
-        slide.is_table = full;
+        let whose = match &entries[..] {
+            [only] => self.whose(only),
+            _ if is_by_feature && has_groups => ", for the worst user group".into(),
+            _ => String::new(),
+        };
+        let mut slide = self.annual_slide(String::new(), &about(&entries, &whose), &entries[0].figure);
         title::of_design(&entries, &entries[0], &mut slide);
         let shown = Vec::from_iter(entries.iter().filter_map(|entry| Some(&*entry.objective.as_ref()?.name)));
         slide.alert_design(report, &shown);
         slide.notes.extend(self.contract_note());
         bars::explain(report, &entries, &mut slide);
-        bars::against_targets(report, &entries, &mut slide).render(&slide, self.format)
+        match &entries[..] {
+            [only] => overview::render(report, only, slide, self.format),
+            _ => self.side_by_side(&entries, slide, if full { rows::MOST } else { rows::ROWS }),
+        }
+    }
+
+    /// A row for each of up to `most` entries.
+    fn side_by_side(&self, entries: &[Entry], mut slide: Slide, most: usize) -> Result<Vec<u8>, String> {
+        if bars::has_slivers(entries) {
+            return nines::render(self.report, entries, slide, self.format);
+        }
+        Rows { most, ..bars::against_targets(self.report, entries, &mut slide) }.render(&slide, self.format)
     }
 
     /// The downtime of each feature by cause, the worst first; or that of each cause, if there is only one feature.
@@ -97,7 +119,7 @@ impl<'a> Chart<'a> {
         }
         bars::explain(report, &entries, &mut slide);
         if entries.len() > 1 {
-            return bars::by_cause(report, &entries, Axis::Time, f64::INFINITY).render(&slide, self.format);
+            return bars::by_cause(report, &entries, Axis::Time, f64::INFINITY, &mut slide).render(&slide, self.format);
         }
         let total = worst.figure.id.measure.seconds(worst.figure.value);
         let rows = bars::cause_rows(&causes, total, &|share| bars::amount(worst, share));
@@ -108,6 +130,9 @@ impl<'a> Chart<'a> {
     #[doc(hidden)]
     pub fn is_decided_by_availability(&self) -> bool {
         let is_availability = |metric| matches!(metric, Metric::Unavailability | Metric::Breach);
+        if self.report.comparison.as_ref().is_some_and(|comparison| sensitivity_of(comparison).is_some()) {
+            return false;
+        }
         let objectives = &self.report.objectives;
         let Some(comparison) = self.report.comparison.as_ref().filter(|all| has_peers(self.report, all)) else {
             return !objectives.is_empty() && objectives.iter().all(|objective| is_availability(objective.metric));
@@ -115,7 +140,7 @@ impl<'a> Chart<'a> {
         let mut judged = Series::all(&Vec::from_iter(&comparison.scorecards()));
         judged.retain(|series| series.objective().is_some());
         let first = Series::most_relevant(judged, 1).pop();
-        sensitivity_of(comparison).is_none() && first.is_some_and(|series| is_availability(series.measure.metric))
+        first.is_some_and(|series| is_availability(series.measure.metric))
     }
 
     /// The user groups and features that `of` admits, the worst first. Never empty.
@@ -126,7 +151,7 @@ impl<'a> Chart<'a> {
         }
         let error = self.unknown(entries.iter().flat_map(Entry::names));
         entries.retain(|entry| self.of.is_none() || entry.names().any(|name| self.is_of(name)));
-        if entries.is_empty() { Err(error) } else { Ok(entries) }
+        if entries.is_empty() { Err(error) } else { Ok(entry::by_subject(entries)) }
     }
 
     /// ` (staff, calls)`, for a subtitle; empty if the result has no other user group or feature.
@@ -140,18 +165,18 @@ impl<'a> Chart<'a> {
         if has_others || is_narrowed { format!(" ({})", entry.name) } else { String::new() }
     }
 
-    /// A bar for each design. None if variants would need several each.
+    /// A bar for each design. None if variants would need several each, since they have several subjects.
     fn of_comparison(&self, comparison: &Comparison) -> Result<Option<Vec<u8>>, String> {
         let report = self.report;
         let all = Contender::all(report, comparison);
         let count = all.len();
         let designs = shortlist(all, rows::MOST);
-        let mut all_series = self.select(Series::downtime(&cards(&designs), None), &cards(&designs))?;
+        let mut all_series = strictest(self.select(Series::downtime(&cards(&designs), None), &cards(&designs))?);
         let are_peers = has_peers(report, comparison);
         if all_series.is_empty() || !are_peers && all_series.len() > 1 {
             return Ok(None);
         }
-        if sensitivity_of(comparison).is_none() && self.is_sweep(comparison) {
+        if self.is_sweep(comparison) {
             return self.swept(true).map(Some);
         }
         // One figure that all designs have, and of those a judged one that tells them apart.
@@ -162,12 +187,12 @@ impl<'a> Chart<'a> {
         let mut entries = entry::of_designs(report, &designs, series);
         let Some(first) = entries.first() else { return Ok(None) };
         let measure = &series.measure;
-        let mut about = Axis::of(&entries).measure().to_owned();
+        let mut whose = String::new();
         if measure.only.is_some() || measure.row_feature().is_some() {
-            about += &format!(" ({})", names::plain(report, &report.titled(&terms::series(series))));
+            whose = format!(" ({})", names::plain(report, &report.titled(&terms::series(series))));
         }
         let mut slide =
-            self.annual_slide(String::new(), &format!("{about}{}, by cause", entry::scope(measure)), &first.figure);
+            self.annual_slide(String::new(), &about(&entries, &(whose + &entry::scope(measure))), &first.figure);
         slide.noun = "design";
         slide.omit_title(&designs[0].title);
         slide.omit(count - designs.len());
@@ -189,7 +214,7 @@ impl<'a> Chart<'a> {
             slide.cautions.push(format!("only some designs state {}", Share(1.0 - limit)));
         }
         bars::explain(report, &entries, &mut slide);
-        bars::against_targets(report, &entries, &mut slide).render(&slide, self.format).map(Some)
+        self.side_by_side(&entries, slide, rows::ROWS).map(Some)
     }
 
     /// How often the worst agreement is missed.
@@ -197,6 +222,15 @@ impl<'a> Chart<'a> {
         let worst = self.worst_contract()?;
         let (_, target) = worst.missed.id.measure.window()?;
         Some(format!("{target} is {}", worst.text()))
+    }
+}
+
+/// What the marks of the entries measure. `whose` continues the name of the measure.
+fn about(entries: &[Entry], whose: &str) -> String {
+    match entries {
+        [_] => format!("{}{whose}, and its causes", Axis::plain(entries).measure()),
+        _ if bars::has_slivers(entries) => format!("Expected availability{whose}, on a scale of nines"),
+        _ => format!("{}{whose}, by cause", Axis::of(entries).measure()),
     }
 }
 

@@ -7,19 +7,15 @@ use crate::chart::palette;
 use crate::chart::slide::Slide;
 use crate::designs::scorecards::cost;
 use crate::format::terms::{self, capitalized};
-use hadr_core::phrase::truncate;
 use hadr_core::value::Share;
 use hadr_results::Held;
-
-/// The most columns of a name.
-const NAME: usize = 44;
 
 /// Sets the title for the rows of one design, of which `worst` matters most.
 pub(super) fn of_design(entries: &[Entry], worst: &Entry, slide: &mut Slide) {
     let of = if entries.len() > 1 {
-        format!(" of {}", truncate(&worst.name, NAME))
+        format!(" of {}", worst.name)
     } else {
-        worst.figure.id.measure.feature.iter().map(|feature| format!(" of {}", truncate(feature, NAME))).collect()
+        worst.figure.id.measure.feature.iter().map(|feature| format!(" of {feature}")).collect()
     };
     let availability = worst.availability();
     let finding = match (worst.verdict().zip(worst.limit()), worst.downtime()) {
@@ -30,15 +26,37 @@ pub(super) fn of_design(entries: &[Entry], worst: &Entry, slide: &mut Slide) {
         (None, Some(downtime)) => format!("Availability{of} is {availability}: {downtime} of downtime a year"),
         (None, None) => format!("Availability{of} is {availability}"),
     };
-    if !slide.has_own_title {
-        slide.title = finding;
-    }
+    slide.set_title(finding);
     let others = Vec::from_iter(entries.iter().skip(1).filter_map(Entry::verdict));
     match others.iter().filter(|held| **held == Held::Missed).count() {
         0 => false,
         1 => slide.extend_title("1 more misses"),
         missed => slide.extend_title(&format!("{missed} more miss")),
     };
+    if entries.len() > 1 && worst.verdict() == Some(Held::Met) {
+        of_passes(entries, slide);
+    }
+}
+
+/// Sets the title for rows whose targets are all met. It must not hide a row without a target that has more downtime.
+fn of_passes(entries: &[Entry], slide: &mut Slide) {
+    let passing = Vec::from_iter(entries.iter().filter(|entry| entry.verdict().is_some()));
+    let is_conditional = passing.iter().any(|entry| entry.is_conditional);
+    let verb = slide.verb(Held::Met, is_conditional);
+    let mark = if is_conditional { "*" } else { "" };
+    let mut title = match passing[..] {
+        [only] => format!("Availability of {} {verb} its target", only.name),
+        [one, other] => capitalized(&format!("{} and {} meet{mark} their targets", one.name, other.name)),
+        _ => format!("All {} availabilities with a target meet{mark} it", passing.len()),
+    };
+    let worst = entries.iter().min_by(|a, b| b.figure.value.total_cmp(&a.figure.value));
+    if let Some(worst) = worst.filter(|worst| worst.verdict().is_none()) {
+        title += &match worst.downtime() {
+            Some(downtime) => format!("; downtime of {} is {downtime} a year", worst.name),
+            None => format!("; that of {} is {}", worst.name, worst.availability()),
+        };
+    }
+    slide.set_title(title);
 }
 
 /// Sets the title for a row of each design.
@@ -94,7 +112,7 @@ fn extra_cost(designs: &[Contender], only: &Entry) -> Option<String> {
 }
 
 fn quoted(entry: &Entry) -> String {
-    format!("“{}”", truncate(&entry.name, NAME))
+    format!("“{}”", entry.name)
 }
 
 pub(super) fn of_causes(worst: &Entry, first: Option<&Cause>) -> String {
@@ -109,7 +127,7 @@ pub(super) fn of_causes(worst: &Entry, first: Option<&Cause>) -> String {
     let part = bars::amount(worst, cause.share);
     capitalized(&match &worst.figure.id.measure.feature {
         Some(feature) => {
-            format!("{} {} for {part} a year", cause.name.with_verb(["stops", "stop"]), truncate(feature, NAME))
+            format!("{} {feature} for {part} a year", cause.name.with_verb(["stops", "stop"]))
         }
         None if part == total => format!("{} {part} of downtime a year", cause.name.with_verb(["causes", "cause"])),
         None => format!("{} {part} of the {total} of downtime a year", cause.name.with_verb(["causes", "cause"])),

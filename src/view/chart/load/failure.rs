@@ -1,23 +1,24 @@
 //! The chart `failure`: the interruption on a strip of time, and below it the servers of each place.
 
-use super::places::{Places, SERVICES, Servers};
+use super::places::{Places, Servers};
 use super::strip::Strip;
 use super::tiles::Tiles;
 use crate::chart::names;
 use crate::chart::palette::{GRAY, OCHER, SKY};
 use crate::chart::request::Chart;
-use crate::chart::slide::{BODY, Slide, first_brief, has_default_rates};
+use crate::chart::slide::{BODY, Slide};
 use crate::chart::topology::style::Span;
 use crate::failure::effects::Effects;
 use crate::failure::how_often;
 use crate::failure::starts::at_other_starts;
-use crate::format::terms::capitalized;
 use hadr_core::phrase::plural;
+use hadr_core::seconds::YEAR;
+use hadr_core::value;
 use hadr_results::effect::{
     Failback, FailureAccount, FailureSummary, Form, Onset, Starts, Symptom, summarize_failures,
 };
 use hadr_results::failure::overload::PoolOverload;
-use hadr_results::{Course, Redistribution};
+use hadr_results::{Course, Kind, Redistribution, Report};
 use std::mem::discriminant;
 
 /// In pixels: the times above the strip, and the strip.
@@ -51,8 +52,7 @@ impl Chart<'_> {
             if matches!(notice.symptom, Symptom::LosesWrites(_)) { further.push(phrase) } else { felt.push(phrase) }
         }
         let first = if felt.is_empty() { "no outage".into() } else { felt.remove(0) };
-        let title = format!("{}: {first}", capitalized(&names::occasion(report, when)));
-        let mut slide = self.failure_slide(title, about, when);
+        let mut slide = self.failure_slide(&format!(": {first}"), about, when);
         if felt.first().is_some_and(|second| slide.extend_title(second)) {
             felt.remove(0);
         }
@@ -64,7 +64,7 @@ impl Chart<'_> {
         slide.notes.extend(summary.failback.as_ref().map(Failback::labeled));
         let effects = Effects::new(report, &summarize_failures(report));
         if let Some(how_often) = how_often::of_row(&effects, summary) {
-            let rates = if has_default_rates(report) { ", with default failure rates" } else { "" };
+            let rates = if has_default_rate(report, summary) { ", with default failure rates" } else { "" };
             slide.notes.push(format!("expected {how_often}{rates}"));
         }
         if report.has_outages_without_failure() {
@@ -83,24 +83,32 @@ impl Chart<'_> {
         let strip = Strip::new(report, summary, &course.users);
         let mut slide = self.impact_slide("Outage and load per server", summary);
         slide.noun = "service";
-        let services = Places::new(report, load, SERVICES).rows.len();
-        let draft = first_brief(services, &|services| {
-            let tiles = Tiles { report, load, places: Places::new(report, load, services) };
-            let mut slide = slide.clone();
-            explain(&tiles.places, &mut slide);
-            slide.design.take_if(|_| !tiles.places.hidden_rows.is_empty());
-            if !strip.is_to_scale(BODY.width()) {
-                slide.cautions.push("the strip is not to scale".into());
-            }
-            let (mut draft, body) = slide.blank();
-            let x = Span::new(body.left.into(), body.width());
-            let y = Span::new(f64::from(body.top) + TIMES, STRIP);
-            strip.draw(x, y, draft.paper());
-            tiles.draw(y.to + 12.0, body.bottom.into(), draft.paper());
-            Ok(draft)
-        });
-        draft?.picture(self.format)
+        let tiles = Tiles { report, load, course, places: Places::new(report, load) };
+        explain(&tiles.places, &mut slide);
+        if !strip.is_to_scale(BODY.width()) {
+            slide.cautions.push("the strip is not to scale".into());
+        }
+        let (mut draft, body) = slide.blank();
+        let x = Span::new(body.left.into(), body.width());
+        let y = Span::new(f64::from(body.top) + TIMES, STRIP);
+        strip.draw(x, y, draft.paper());
+        tiles.draw(y.to + 12.0, body.bottom.into(), draft.paper());
+        draft.picture(self.format)
     }
+}
+
+/// Whether the rate of this failure is the default for its kind, which other components of that kind may also use.
+fn has_default_rate(report: &Report, summary: &FailureSummary) -> bool {
+    let path = match summary.failure.kind {
+        Kind::Site => "assume.site.mtbf",
+        Kind::Zone => "assume.zone.mtbf",
+        Kind::Link => "assume.link.mtbf",
+        Kind::Instance | Kind::Leader => "assume.server.mtbf",
+        _ => return false,
+    };
+    let Some(default) = report.assumed.iter().find(|one| one.path == path) else { return false };
+    let rates = default.value.parse::<value::Span>().ok().zip(summary.occurrence.per_year);
+    rates.is_none_or(|(mtbf, per_year)| (per_year * mtbf.0 / YEAR - 1.0).abs() < 0.01)
 }
 
 /// The legend of the tiles, and what they leave out.

@@ -3,12 +3,14 @@
 use super::rise::{Rise, rises};
 use super::{VISIBLE, curves, movement};
 use crate::chart::alerts::unmet_in;
+use crate::chart::figures::{self, KeyFigure};
+use crate::chart::letters::INK;
 use crate::chart::limits::Limit;
 use crate::chart::names;
-use crate::chart::palette::{self, BLUE, GRAY, OCHER};
+use crate::chart::palette::{self, BLUE, GRAY, OCHER, VIOLET};
 use crate::chart::request::Chart;
-use crate::chart::rows::{Bar, Part, Row, Rows, Unit};
-use crate::chart::slide::Slide;
+use crate::chart::rows::{Bar, Part, ROWS, Row, Rows, Unit};
+use crate::chart::slide::{Label, Slide};
 use crate::failure::load::is_host;
 use crate::failure::{overload, scope};
 use crate::format::terms::capitalized;
@@ -21,26 +23,20 @@ use hadr_scenario::without_place;
 impl Chart<'_> {
     pub(super) fn servers(&self, load: &Redistribution, summary: &FailureSummary) -> Result<Vec<u8>, String> {
         let report = self.report;
-        let occasion = capitalized(&names::occasion(report, &load.when));
         let rises = rises(report, load, summary);
-        let Some(first) = rises.first() else {
-            let is_mixed = load.pools.iter().any(|pool| pool.has_mixed_units);
-            let why = if is_mixed { "loads in different units have no sum" } else { "no server takes more load" };
-            let slide = self.failure_slide(format!("{occasion}, {why}"), "Load of the servers", &load.when);
-            return slide.render(self.format, |_, _| Ok(()));
-        };
+        let Some(first) = rises.first() else { return self.without_rise(load, summary) };
         let [before, after] = first.texts();
-        let title = if first.after > VISIBLE * first.before {
-            format!("{occasion}, {} from {before} to {after}", first.name.with_verb(["goes", "go"]))
+        let finding = if first.after > VISIBLE * first.before {
+            format!(", {} from {before} to {after}", first.name.with_verb(["goes", "go"]))
         } else {
-            format!("{occasion}, no load rises: {} at {after}", first.name.with_verb(["stays", "stay"]))
+            format!(", no load rises: {} at {after}", first.name.with_verb(["stays", "stay"]))
         };
         let about = match (first.has_capacity(), is_host(first.pool)) {
             (true, _) => "Load as a share of capacity",
             (false, true) => "Load per host",
             (false, false) => "Load per server",
         };
-        let mut slide = self.failure_slide(title, about, &load.when);
+        let mut slide = self.failure_slide(&finding, about, &load.when);
         slide.noun = "pool";
         let mut overloads = PoolOverload::all(report);
         overloads.retain(|overload| overload.when == load.when);
@@ -52,7 +48,8 @@ impl Chart<'_> {
             }
         } else {
             let inflow = load.moves.iter().find(|moved| moved.to.split('/').next() == Some(&first.pool.pool));
-            slide.subtitle.extend(inflow.map(|moved| movement(report, moved)));
+            let course = report.courses.iter().find(|course| course.when == load.when);
+            slide.subtitle.extend(inflow.map(|moved| movement(report, load, course, moved)));
         }
         let mut lines = Vec::new();
         if first.has_capacity() {
@@ -74,6 +71,36 @@ impl Chart<'_> {
         let rows = rises.iter().map(|rise| rise.row(report, &load.when, &overloads, &mut slide)).collect();
         Rows { lines, ..Rows::new(rows, if first.has_capacity() { Unit::Limits } else { Unit::Count }) }
             .render(&slide, self.format)
+    }
+
+    /// For a failure after which no pool has a load to draw: what users notice, and the servers that are left.
+    fn without_rise(&self, load: &Redistribution, summary: &FailureSummary) -> Result<Vec<u8>, String> {
+        let is_mixed = load.pools.iter().any(|pool| pool.has_mixed_units);
+        let why = if is_mixed { "loads in different units have no sum" } else { "no server takes more load" };
+        let mut slide = if !is_mixed && summary.interruption.down_for > 0.0 {
+            self.impact_slide(&capitalized(why), summary)
+        } else {
+            self.failure_slide(&format!(", {why}"), "Load of the servers", &load.when)
+        };
+        slide.noun = "pool";
+        let mut figures = Vec::new();
+        for pool in load.pools.iter().take(ROWS) {
+            let [before, after] = [pool.stages.before, pool.stages.during].map(|point| point.servers_up);
+            figures.push(KeyFigure {
+                value: Label {
+                    text: format!("{after} of {}", before.max(after)),
+                    color: if after == 0 { VIOLET } else { INK },
+                },
+                name: format!("{} up", names::pool(self.report, &pool.pool).bare),
+                details: Vec::new(),
+            });
+        }
+        slide.omit(load.pools.len() - figures.len());
+        if figures.is_empty() {
+            let value = Label { text: "0".into(), color: INK };
+            figures.push(KeyFigure { value, name: "servers with more load".into(), details: Vec::new() });
+        }
+        slide.render(self.format, |area, body| figures::draw(area, body, &figures))
     }
 }
 

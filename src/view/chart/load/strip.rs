@@ -1,20 +1,21 @@
 //! What users notice, in stages: a strip of time for the chart `failure`, and rows for `timeline`.
 
 use super::tiles::SMALL;
-use crate::chart::letters::{INK, Letters};
-use crate::chart::palette::{AMBER, GRID, PALE_BLUE, VIOLET};
+use crate::chart::letters::Letters;
+use crate::chart::palette::{AMBER, GRID, PALE_BLUE, VIOLET, text_on, tint};
 use crate::chart::paper::{At, Paper};
 use crate::chart::rows::{Bar, Part, Row};
 use crate::chart::slide::{Label, TEXT};
 use crate::chart::topology::style::{Span, panel};
 use crate::failure::alike::group_alike;
+use crate::failure::load::amount;
 use hadr_core::phrase::some_of;
 use hadr_results::effect::interruption::{Interruption, Stretch};
-use hadr_results::effect::{FailureSummary, MissingFeature, NEGLIGIBLE_SECONDS};
+use hadr_results::effect::{FailureSummary, MissingFeature, NEGLIGIBLE_SECONDS, Onset, Symptom};
 use hadr_results::failure::stages;
 use hadr_results::figure::amount::time;
 use hadr_results::{Curve, Report};
-use plotters::style::{RGBColor, WHITE};
+use plotters::style::RGBColor;
 
 /// The most stages on a slide, and the least width of one in pixels.
 const STAGES: usize = 6;
@@ -38,6 +39,18 @@ struct Stage<'a> {
     level: Level,
     /// The features that are missing throughout.
     missing: Vec<&'a str>,
+    /// Who is down, if users return in steps.
+    step: Option<Step>,
+}
+
+/// A part of an outage that ends when some of its users are back.
+#[derive(Clone, PartialEq)]
+struct Step {
+    until: f64,
+    /// `1,000 users`.
+    users: String,
+    /// Whether no user is back yet.
+    is_first: bool,
 }
 
 pub(super) struct Strip<'a> {
@@ -55,7 +68,9 @@ impl<'a> Strip<'a> {
             gaps.extend(times_without(feature, report, summary).into_iter().map(|gap| (feature.name, gap)));
         }
         let end = summary.failback.as_ref().map_or(f64::INFINITY, |failback| failback.at);
+        let steps = steps(summary);
         let mut times = vec![0.0, end];
+        times.extend(steps.iter().map(|step| step.until));
         times.extend(outages.iter().chain(&impairments).chain(gaps.iter().map(|(_, gap)| gap)).flatten());
         times.retain(|at| (0.0..=end).contains(at));
         times.sort_by(f64::total_cmp);
@@ -73,8 +88,9 @@ impl<'a> Strip<'a> {
             } else {
                 Level::WithoutFeature
             };
-            let stage = Stage { from: if stages.is_empty() { 0.0 } else { ends[0] }, level, missing };
-            match stages.last_mut() {
+            let step = steps.iter().find(|step| level == Level::Down && is_open(&[0.0, step.until])).cloned();
+            let stage = Stage { from: if stages.is_empty() { 0.0 } else { ends[0] }, level, missing, step };
+            match stages.last_mut().filter(|last| last.step == stage.step) {
                 Some(last) if last.level == stage.level && stage.level != Level::WithoutFeature => {
                     last.missing.retain(|feature| stage.missing.contains(feature));
                 }
@@ -123,7 +139,7 @@ impl<'a> Strip<'a> {
                 paper.text("0", (left, y.from - 12.0), At::Left, TEXT);
             }
             let (word, detail, fill) = self.look(stage);
-            let color = if stage.level == Level::Down { WHITE } else { INK };
+            let color = text_on(fill);
             panel(Span::new(left, width - 2.0), y, fill, paper);
             let mut lines = vec![(word.to_owned(), Letters { color, ..bold })];
             lines.extend(Letters { color, ..SMALL }.styled_lines(&detail, width - 20.0, 2));
@@ -146,8 +162,16 @@ impl<'a> Strip<'a> {
             let name = if same[0].0.level == Level::Full { word.into() } else { format!("service {word}") };
             let times = Vec::from_iter(same.iter().map(|(stage, end)| [stage.from, *end]));
             let mut row = Row { is_bold: true, ..row(name, &times, color) };
-            row.details.extend((!detail.is_empty()).then(|| Label::plain(detail)));
+            match &same[0].0.step {
+                Some(Step { users, is_first, .. }) => {
+                    row.name = format!("{users} {}", if *is_first { "down" } else { "still down" });
+                }
+                None => row.details.extend((!detail.is_empty()).then(|| Label::plain(detail))),
+            }
             match times[..] {
+                [[_, to]] if same[0].0.step.is_some() && to.is_finite() => {
+                    row.bars[0].value = format!("until {}", time(to))
+                }
                 _ if same[0].0.level == Level::Full => row.bars[0].value = "throughout".into(),
                 [[from, to]] if from > 0.0 && to.is_finite() => row.bars[0].verdict = format!("until {}", time(to)),
                 _ => {}
@@ -161,13 +185,33 @@ impl<'a> Strip<'a> {
     fn look(&self, stage: &Stage) -> (&str, String, RGBColor) {
         let missing = some_of(stage.missing.iter().map(|feature| format!("no {feature}")), 3);
         match stage.level {
-            Level::Down => ("down", String::new(), VIOLET),
+            Level::Down => match &stage.step {
+                Some(step) if !step.is_first => ("still down", step.users.clone(), tint(VIOLET, 0.45)),
+                step => ("down", step.as_ref().map_or_default(|step| step.users.clone()), VIOLET),
+            },
             Level::Degraded => ("degraded", missing, AMBER),
             Level::WithoutFeature => ("degraded", missing, PALE_AMBER),
             Level::Full => (self.served, String::new(), PALE_BLUE),
             Level::Varying => ("intermittent", String::new(), GRID),
         }
     }
+}
+
+/// The steps in which users return from an outage. There are none if all return at once, or the steps of the title
+/// cannot be placed on one axis.
+fn steps(summary: &FailureSummary) -> Vec<Step> {
+    let impact = summary.impact();
+    let Symptom::Down { who, onset: Onset::AtOnce, recurs: None } = &impact.symptoms[0].symptom else {
+        return Vec::new();
+    };
+    if who.steps.len() < 2 || who.steps.iter().any(|step| step.unit != who.steps[0].unit) {
+        return Vec::new();
+    }
+    let mut steps = Vec::new();
+    for step in &who.steps {
+        steps.push(Step { until: step.seconds, users: amount(step.users, step.unit), is_first: steps.is_empty() });
+    }
+    steps
 }
 
 fn contains([from, to]: Stretch, at: f64) -> bool {

@@ -14,7 +14,7 @@ use crate::topology::cards::{role, utilization};
 use hadr_results::failure::overload::OVERLOAD_THRESHOLD;
 use hadr_results::failure::topology::{InstanceGroup, Role, Status};
 use hadr_results::figure::amount::count;
-use hadr_results::{LoadMove, Redistribution, Report};
+use hadr_results::{Course, LoadMove, Redistribution, Report};
 use plotters::style::{RGBColor, WHITE};
 
 const DOWN: RGBColor = RGBColor(224, 212, 238);
@@ -35,6 +35,7 @@ const UP: &str = "up";
 pub(super) struct Tiles<'a> {
     pub report: &'a Report,
     pub load: &'a Redistribution,
+    pub course: &'a Course,
     pub places: Places<'a>,
 }
 
@@ -106,7 +107,7 @@ impl Tiles<'_> {
             }
         }
         let letters = Letters { bold: true, color: BLUE, ..TEXT };
-        let text = letters.fit(&movement(self.report, moved), BODY.width() - NAMES);
+        let text = letters.fit(&movement(self.report, self.load, Some(self.course), moved), BODY.width() - NAMES);
         paper.text(&text, (f64::from(BODY.left + BODY.right).midpoint(NAMES), text_y), At::Middle, letters);
     }
 

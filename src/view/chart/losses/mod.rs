@@ -70,7 +70,6 @@ impl Chart<'_> {
         let report = self.report;
         // A slide cannot refer to the full report, so it draws the rows that the summary only counts.
         effects.rows.append(&mut effects.hidden);
-        slide.is_table = true;
         slide.noun = "failure";
         slide.cautions.push(effects.method());
         slide.explain_rates(report);

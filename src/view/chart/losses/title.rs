@@ -5,15 +5,11 @@ use crate::failure::effects::judged::FailureJudgment;
 use crate::failure::effects::{EffectRow, Effects, omits_only_site};
 use crate::failure::scope::clock;
 use crate::format::terms::capitalized;
-use hadr_core::phrase::truncate;
 use hadr_results::effect::{Impact, NoticedSymptom, Symptom};
 use hadr_results::estate::figure_label;
 use hadr_results::failure::overload::utilization_text;
 use hadr_results::figure::amount::{lasting, reads_longer, time};
 use hadr_results::{Held, Report};
-
-/// The most columns of a name.
-const NAME: usize = 40;
 
 /// The finding, and a clause that may follow it or is empty. Their figures are those of the worst starts.
 pub(super) fn of(report: &Report, effects: &Effects) -> [String; 2] {
@@ -28,7 +24,7 @@ pub(super) fn of(report: &Report, effects: &Effects) -> [String; 2] {
         && let Some(Symptom::Lacks { features, .. }) = row.impact.longest_impairment().map(|notice| &notice.symptom)
     {
         // The first row of the table would seem to contradict a title on the longest outage.
-        let finding = format!("{}, users lose {} {}", occasion(row), truncate(features[0], NAME), lasting(seconds));
+        let finding = format!("{}, users lose {} {}", occasion(row), features[0], lasting(seconds));
         return [capitalized(&finding), format!("the longest full outage is {}", time(outage))];
     }
     let but = if omits_only_site(report) { " within the site" } else { "" };
@@ -50,7 +46,7 @@ pub(super) fn judgment(report: &Report, judged: &FailureJudgment, when: &str) ->
         Held::Undecided | Held::Untested => "may be missed",
     };
     let figure = format!("{}{}{}", judged.figure(), judged.proviso(), clock(objective).trim_start_matches(','));
-    let name = truncate(&figure_label(report, objective), NAME);
+    let name = figure_label(report, objective);
     capitalized(&format!("{}, “{name}” {state}: {figure}", names::occasion(report, when)))
 }
 
@@ -70,7 +66,7 @@ fn other_effect(effects: &Effects, longest: Option<(&EffectRow, f64)>) -> Option
     }
     let (row, seconds) = highest(effects, impaired_for).filter(outlasts)?;
     Some(match &row.impact.longest_impairment()?.symptom {
-        Symptom::Lacks { features, .. } => format!("{} can stop {}", truncate(features[0], NAME), lasting(seconds)),
+        Symptom::Lacks { features, .. } => format!("{} can stop {}", features[0], lasting(seconds)),
         _ if seconds.is_infinite() => "full service may never return".into(),
         _ => format!("full service can take {}", time(seconds)),
     })

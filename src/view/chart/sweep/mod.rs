@@ -8,7 +8,7 @@ use super::limits::Limit;
 use super::names;
 use super::palette::{self, OCHER};
 use super::request::Chart;
-use super::slide::{Slide, first_brief};
+use super::slide::Slide;
 use super::subject::default_rates;
 use crate::designs::boundary::Boundary;
 use crate::designs::scorecards::{mark_meaning, passes_with_overload};
@@ -47,26 +47,20 @@ impl Chart<'_> {
             (_, Some(first)) if self.counts_applications(&all) && !first.measure.is_annual() => self.designs(),
             ([parameter], Some(first)) => {
                 let (title, boundary) = self.finding(parameter, &all, first).unwrap_or((recommendation, None));
-                let draft = first_brief(series.len().min(PANELS - usize::from(is_of_availability)), &|panels| {
-                    let (shown, hidden) = series.split_at(panels);
-                    let about = format!("Results by {}", parameter.name);
-                    let mut slide = self.sweep_slide(title.clone(), &about, &all, shown);
-                    let points = shown.iter().flat_map(Series::present_points);
-                    slide.legend = legend(points.map(|point| (terms::status(point).0, palette::of_point(point))));
-                    self.alert_hidden(&all, shown, hidden, &mut slide);
-                    slide.design.take_if(|_| !hidden.is_empty());
-                    slide.draft(|area, body| {
-                        curves::draw(area, body, parameter, &all, boundary.as_ref(), shown, self.report)
-                    })
-                });
-                draft?.picture(self.format)
+                let (shown, hidden) = series.split_at(series.len().min(PANELS - usize::from(is_of_availability)));
+                let mut slide = self.sweep_slide(title, &format!("Results by {}", parameter.name), &all, shown);
+                let points = shown.iter().flat_map(Series::present_points);
+                slide.legend = legend(points.map(|point| (terms::status(point).0, palette::of_point(point))));
+                self.alert_hidden(&all, shown, hidden, &mut slide);
+                slide.render(self.format, |area, body| {
+                    curves::draw(area, body, parameter, &all, boundary.as_ref(), shown, self.report)
+                })
             }
             ([across, down], Some(first)) => {
                 let limit = Limit::shared(self.report, first).map_or_default(|limit| format!(" ({})", limit.label));
                 let mut slide =
                     self.sweep_slide(recommendation, &format!("{}{limit}", caption(first)), &all, &series[..1]);
                 slide.legend = legend(all.iter().map(Contender::legend_entry));
-                slide.is_table = true;
                 slide.render(self.format, |area, body| grid::draw(area, body, [across, down], &all, first))
             }
             _ => self.designs(),

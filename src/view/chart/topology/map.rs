@@ -31,7 +31,6 @@ impl Chart<'_> {
         let headline = Headline::of(self.report, &all);
         let mut slide = self.estate_slide(&headline, &all, &about);
         slide.subtitle.extend(kinds_of_miss(headline.counts, &all));
-        slide.is_table = true;
         explain_amber(&all, &mut slide);
         // A line stays free for an alert.
         let (_, body) = slide.blank();

@@ -88,7 +88,7 @@ pub(crate) fn draw(scene: &Scene, title: &str, format: Format) -> Result<Vec<u8>
     let mut y = MARGIN / 2.0;
     let changed = terms::overrides(scene.report).unwrap_or_default();
     for (text, letters) in [(title, TITLE), (&scene.caption(), CAPTION), (&changed, CAPTION)] {
-        for line in letters.lines(text, width - 2.0 * MARGIN, 2).iter().filter(|line| !line.is_empty()) {
+        for line in letters.lines(text, width - 2.0 * MARGIN, usize::MAX).iter().filter(|line| !line.is_empty()) {
             paper.text(line, (MARGIN, y + letters.size), At::Left, letters);
             y += 1.5 * letters.size;
         }

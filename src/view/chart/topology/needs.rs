@@ -12,7 +12,7 @@ use crate::objective::applications::status;
 use crate::topology::edges::{CardId, EdgeKind, Edges};
 use crate::topology::needs::services_named;
 use crate::topology::scene::Scene;
-use hadr_core::phrase::{plural, truncate};
+use hadr_core::phrase::plural;
 use hadr_results::estate::applications;
 use hadr_results::failure::topology::{Caller, Topology};
 use hadr_scenario::without_place;
@@ -42,7 +42,7 @@ impl Chart<'_> {
         let routes = Routes::new(&bundle(&direct_needs(scene.topology, tiles.len(), &position)), &board);
 
         let root = tile_of(services_named(scene.report, name)?[0]);
-        let mut title = format!("{} needs {}", truncate(&root, 60), plural(tiles.len() - 1, "other service"));
+        let mut title = format!("{} needs {}", root, plural(tiles.len() - 1, "other service"));
         if let Some(application) = application(&root)
             && application.verdict.is_some()
         {
@@ -51,7 +51,6 @@ impl Chart<'_> {
         let about = scene.when.map_or("Recovery time against the RTO".into(), |_| scene.caption());
         let mut slide = self.slide(title, &about);
         explain_amber(tiles.iter().filter_map(|(_, name)| application(name)), &mut slide);
-        slide.is_table = true;
         slide.notes.push("an arrow leads to what is needed, unless other arrows already lead there".into());
 
         let count = board.obstacles.len();

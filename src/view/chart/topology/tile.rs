@@ -2,10 +2,10 @@
 
 use super::style::{Span, outlined};
 use crate::chart::estate::deciding_figure;
-use crate::chart::letters::Letters;
+use crate::chart::letters::{Letters, TEN_POINTS};
 use crate::chart::palette;
 use crate::chart::paper::{At, Paper};
-use crate::chart::slide::{NOTE, TEN_POINTS, TEXT};
+use crate::chart::slide::{NOTE, TEXT};
 use crate::format::table::Ink;
 use crate::objective::applications::status;
 use crate::topology::scene::Scene;
