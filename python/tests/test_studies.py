@@ -148,6 +148,13 @@ def test_pictures_and_plans_equal_the_command(shop: hadr.Scenario) -> None:
     assert_same_files("png")
     assert chart._repr_svg_() == Path("command.svg").read_text(encoding="utf-8")
 
+    chart.save("module.pptx")
+    command("chart result.json timeline --when 'primary database/1' --title='-1 server' -o command.pptx")
+    assert_same_files("pptx")
+    report.save("module.pptx")
+    command("report result.json -o command.pptx")
+    assert_same_files("pptx")
+
     diagram = shop.set(WEB, 6).show()
     diagram.save("module.svg")
     diagram.save("module.mmd")

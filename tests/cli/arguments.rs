@@ -38,7 +38,7 @@ fn names_keep_their_case() {
 fn an_unsupported_output_suffix_is_rejected_before_the_input_is_read() {
     assert_eq!(
         hadr("run no-such-file.yaml -o result.ods").exits(2).stderr,
-        "error: hadr does not write `.ods`: use .txt, .md, .html, .xlsx, .json, .csv, .svg or .png here\n"
+        "error: hadr does not write `.ods`: use .txt, .md, .html, .xlsx, .json, .csv, .svg, .png or .pptx here\n"
     );
     assert_eq!(
         hadr("run no-such-file.yaml -o page.pdf").exits(2).stderr,

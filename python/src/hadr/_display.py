@@ -21,7 +21,7 @@ class Picture:
         return self._svg
 
     def save(self, path: FilePath, *, force: bool = False) -> None:
-        """Writes .svg or .png, or for a diagram also .mmd or .txt. `force` is the command's `--force`."""
+        """Writes .svg, .png or .pptx, or for a diagram also .mmd or .txt. `force` is the command's `--force`."""
         check_output(path, self._inputs)
         write(path, self._draw("picture" + Path(path).suffix), force)
 

@@ -119,7 +119,7 @@ class Report:
         return Page(self._render("report", "report.html").decode())
 
     def save(self, path: FilePath, *, force: bool = False) -> None:
-        """Writes .html, .xlsx, .json, .csv, .md or .txt.
+        """Writes .html, .pptx (a deck), .xlsx, .json, .csv, .md or .txt.
 
         It keeps the files that the command keeps, and `force` is the command's `--force`.
         """
@@ -128,10 +128,11 @@ class Report:
         # The JSON was printed or loaded, so its checksum is missing or may be stale.
         if suffix in self._formats and suffix != ".json":
             write(path, self._formats[suffix], force)
-        elif suffix in (".html", ".xlsx", ".json", ".csv", ".md", ".txt"):
+        elif suffix in (".html", ".pptx", ".xlsx", ".json", ".csv", ".md", ".txt"):
             write(path, self._render("report", "report" + suffix), force)
         else:
-            raise UsageError(f"this result cannot be saved as `{path}`: use .html, .xlsx, .json, .csv, .md or .txt")
+            suffixes = ".html, .pptx, .xlsx, .json, .csv, .md or .txt"
+            raise UsageError(f"this result cannot be saved as `{path}`: use {suffixes}")
 
     def __repr__(self) -> str:
         """The command's summary."""

@@ -28,9 +28,9 @@ pub enum Seal {
     /// A PNG has it in a text chunk before the last chunk.
     #[cfg(feature = "charts")]
     Png,
-    /// A workbook has it in the comment of the ZIP archive. A mark in the document's properties would not do, since it
-    /// would survive an edit in another program.
-    Workbook,
+    /// Workbooks and slides have it in the comment of their ZIP archive. A mark in the document's properties would not
+    /// do, since it would survive an edit in another program.
+    Archive,
 }
 
 /// The text before and after a checksum. The checksum covers the body, which is everything that precedes the frame.
@@ -57,7 +57,7 @@ impl Seal {
             Self::Csv => CSV.append(&with_checksum_column(text())),
             #[cfg(feature = "charts")]
             Self::Png => end_png(bytes.strip_suffix(PNG_END).expect("a PNG has its last chunk")),
-            Self::Workbook => end_workbook(bytes.strip_suffix(ZIP_END).expect("the archive has no comment yet")),
+            Self::Archive => end_archive(bytes.strip_suffix(ZIP_END).expect("the archive has no comment yet")),
         }
     }
 }
@@ -65,7 +65,12 @@ impl Seal {
 #[cfg(feature = "charts")]
 impl From<hadr::view::chart::Format> for Seal {
     fn from(format: hadr::view::chart::Format) -> Self {
-        if format == hadr::view::chart::Format::Png { Self::Png } else { Self::Markup }
+        use hadr::view::chart::Format;
+        match format {
+            Format::Svg | Format::SlideXml => Self::Markup,
+            Format::Png => Self::Png,
+            Format::Pptx => Self::Archive,
+        }
     }
 }
 
@@ -73,7 +78,7 @@ impl From<hadr::view::chart::Format> for Seal {
 pub fn is_unedited(bytes: &[u8]) -> bool {
     match str::from_utf8(bytes) {
         Ok(text) => [TEXT, MARKUP, MERMAID, JSON, CSV].iter().any(|frame| frame.matches(text)),
-        Err(_) => has_ending(bytes, end_png) || has_ending(bytes, end_workbook),
+        Err(_) => has_ending(bytes, end_png) || has_ending(bytes, end_archive),
     }
 }
 
@@ -131,7 +136,7 @@ fn end_png(body: &[u8]) -> Vec<u8> {
 }
 
 /// Appends a comment with the checksum to a ZIP archive that ends just before the length of its comment.
-fn end_workbook(body: &[u8]) -> Vec<u8> {
+fn end_archive(body: &[u8]) -> Vec<u8> {
     let mut comment = String::from("hadr ");
     for byte in Sha256::digest(body) {
         comment += &format!("{byte:02x}");

@@ -67,7 +67,7 @@ fn needs_shaping(letter: char) -> bool {
     matches!(letter, '\u{590}'..='\u{109f}' | '\u{1780}'..='\u{18af}' | '\u{fb1d}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}')
 }
 
-/// Why some text in a picture from this module is illegible. None if all is legible, and for SVG.
+/// Why some text in a picture from this module is illegible. None if all is legible, and for other formats than PNG.
 pub fn warning(picture: &[u8]) -> Option<String> {
     let reader = png::Decoder::new(std::io::Cursor::new(picture)).read_info().ok()?;
     reader.info().utf8_text.iter().find(|chunk| chunk.keyword == WARNING)?.get_text().ok()

@@ -10,7 +10,7 @@ use std::sync::LazyLock;
 use unicode_width::UnicodeWidthChar;
 
 /// A text style.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Letters {
     /// The font size (em), in pixels.
     pub size: f64,

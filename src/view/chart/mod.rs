@@ -1,6 +1,6 @@
-//! Charts as SVG or PNG. They need only a report, so they can be redrawn from a saved result.
+//! Charts as SVG, PNG or slides. They need only a report, so they can be redrawn from a saved result.
 //!
-//! May use `format`, `failure`, `annual`, `objective`, `designs`, `studies`, `topology`, `replay` and `outline`.
+//! May use `format`, `failure`, `annual`, `objective`, `designs`, `studies`, `summary`, `topology`, `replay` and `outline`.
 
 mod alerts;
 mod availability;
@@ -11,6 +11,7 @@ mod capacity;
 mod changes;
 mod contender;
 mod cost;
+mod deck;
 mod designs;
 mod estate;
 mod exceedance;
@@ -26,10 +27,12 @@ mod objectives;
 mod palette;
 mod paper;
 mod plot;
+mod pptx;
 mod recovery;
 mod request;
 mod rows;
 mod scale;
+mod shape;
 mod shortcuts;
 mod slide;
 mod stress;
@@ -41,6 +44,7 @@ mod tornado;
 
 #[doc(hidden)]
 pub use crate::annual::year::WITHOUT_RATES;
+pub use deck::deck;
 pub use fallback::warning;
 pub use request::Chart;
 pub use shortcuts::*;
@@ -53,4 +57,9 @@ pub enum Format {
     Svg,
     /// Pixels, for slides and documents that take no SVG.
     Png,
+    /// A PowerPoint file with one slide, whose texts and shapes can be edited.
+    Pptx,
+    /// That slide without its file, for a deck.
+    #[doc(hidden)]
+    SlideXml,
 }

@@ -1,8 +1,10 @@
-//! A display list: collects shapes, then renders them as SVG or PNG.
+//! A display list: collects shapes, then renders them as SVG, as PNG or as a PowerPoint slide.
 
 use super::Format;
 use super::fallback::{Fallback, WARNING};
 use super::letters::{Letters, pixels, words};
+use super::pptx::{self, Layout, SlidePart};
+use super::shape::Shape;
 use hadr_core::phrase::one_line;
 use plotters::backend::DrawingBackend;
 use plotters::coord::Shift;
@@ -15,24 +17,11 @@ use plotters::style::text_anchor::{HPos, Pos, VPos};
 use plotters::style::{Color, FontTransform, TextStyle};
 use std::collections::BTreeSet;
 
-/// The horizontal anchor of a text.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum At {
-    Left,
-    Middle,
-    Right,
-    /// Centered, and read from bottom to top.
-    Upward,
-}
-
-enum Shape {
-    Area(Vec<(f64, f64)>, RGBColor),
-    Line(Vec<(f64, f64)>, f64, RGBColor),
-    Dot((f64, f64), f64, RGBColor),
-    Text(String, (f64, f64), At, Letters),
-}
+pub use super::shape::At;
 
 /// The shapes of a drawing. Coordinates are pixels from the top left corner.
+///
+/// For a slide that can be edited, a drawing begins with its title, and has the lines of a label one after the other.
 #[derive(Default)]
 pub struct Paper {
     shapes: Vec<Shape>,
@@ -102,6 +91,11 @@ impl Paper {
                 self.paint(&BitMapBackend::with_buffer(&mut pixels, size).into_drawing_area(), scale, &fallback)?;
                 encode(&pixels, size, fallback.warning()).map_err(|error| error.to_string())
             }
+            Format::Pptx => {
+                let xml = self.picture((width, height), Format::SlideXml)?;
+                Ok(pptx::presentation(&[SlidePart { layout: Layout::TitleOnly, xml }]))
+            }
+            Format::SlideXml => Ok(pptx::slide(&self.shapes, (width, height)).into_bytes()),
         }
     }
 

@@ -245,7 +245,8 @@ fn key_assumptions(report: &Report) -> Vec<&Assumption> {
     ranked
 }
 
-fn assumptions(report: &Report) -> Vec<Block> {
+/// Words the most important defaults.
+pub(crate) fn key_settings(report: &Report) -> Vec<Setting> {
     let mut settings = Vec::new();
     for assumption in key_assumptions(report) {
         let origin = if assumption.assumed { "assumed" } else { "default" };
@@ -253,6 +254,11 @@ fn assumptions(report: &Report) -> Vec<Block> {
             if assumption.value == "null" { "not set".into() } else { assumption.value.replace(['{', '}'], "") };
         settings.push(Setting { name: report.titled(&terms::parameter(&assumption.path)), value, origin });
     }
+    settings
+}
+
+fn assumptions(report: &Report) -> Vec<Block> {
+    let settings = key_settings(report);
     let count = match report.assumed.len() {
         0 => assumed::NONE.into(),
         count => format!("The scenario uses {}: see “Sources and assumptions”.", plural(count, "default")),

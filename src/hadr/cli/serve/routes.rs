@@ -32,7 +32,7 @@ impl Handler for Routes {
             "plan" => self.host.with_bench(|bench| bench.view()).or_else(|| Some(Bench::none())),
             "import" if is_post => self.host.with_bench(|bench| bench.try_choices(&request.body)),
             "comparison" => self.host.with_bench(Bench::compare),
-            "charts" | "chart" => {
+            "charts" | "chart" | "slide" | "deck" => {
                 self.host.with_bench(Bench::compare);
                 None
             }

@@ -87,19 +87,22 @@ impl Gallery {
         charts.into()
     }
 
-    /// Draws the requested chart as PNG. A picture that lacks letters is refused, since a download has no place for a
-    /// warning.
-    pub fn png(&self) -> Result<Vec<u8>, String> {
+    /// Draws the requested chart. A PNG that lacks letters is refused, since a download has no place for a warning.
+    pub fn picture(&self, format: Format) -> Result<Vec<u8>, String> {
         let wanted = &self.query.kind;
         let Some(ChartKind { draw, .. }) = KINDS.iter().find(|kind| kind.name == wanted) else {
             let help = correction_help(wanted, KINDS.iter().map(|kind| kind.name));
             return Err(format!("there is no chart {}: {help}", quote(wanted)));
         };
-        let picture = draw(Chart::new(self.report_for(wanted), Format::Png), self)?;
+        let picture = draw(Chart::new(self.report_for(wanted), format), self)?;
         match chart::warning(&picture) {
             Some(warning) => Err(warning),
             None => Ok(picture),
         }
+    }
+
+    pub fn deck(&self) -> Result<Vec<u8>, String> {
+        chart::deck(&self.report, self.before.as_ref(), &self.query.changes)
     }
 
     fn report_for(&self, kind: &str) -> &Report {

@@ -14,11 +14,13 @@ use super::trial;
 use super::workspace::{PlannedStudy, SavedResult, Workspace};
 use hadr_core::phrase::quote;
 use hadr_results::Report;
+use hadr_view::chart::Format;
 use serde_json::{Value, json};
 use std::sync::Arc;
 
 /// The number of designs that are studied in advance. A later design is studied only when it is selected.
 const STUDIED_DESIGNS: usize = 12;
+const PPTX: &str = "application/vnd.openxmlformats-officedocument.presentationml.presentation";
 
 impl Workspace {
     /// Answers a request of the page. `query` is encoded as in a URL.
@@ -32,6 +34,8 @@ impl Workspace {
             "fixes" => fixes,
             "charts" => all_charts,
             "chart" => chart,
+            "slide" => slide,
+            "deck" => deck,
             "report" => report,
             "workbook" => workbook,
             "result" => result,
@@ -204,7 +208,17 @@ fn all_charts(workspace: &mut Workspace, query: Query) -> Result<Reply, String> 
 }
 
 fn chart(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
-    draw(workspace, query, |gallery| Ok(Answer::new("image/png", gallery.png()?)))
+    draw(workspace, query, |gallery| Ok(Answer::new("image/png", gallery.picture(Format::Png)?)))
+}
+
+fn slide(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
+    draw(workspace, query, |gallery| Ok(Answer::new(PPTX, gallery.picture(Format::Pptx)?)))
+}
+
+/// Answers with the deck of all designs, like any download. A changed list gets that of its changes instead.
+fn deck(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
+    let compares_designs = request_original(workspace, &query)?.is_none();
+    draw(workspace, Query { compares_designs, ..query }, |gallery| Ok(Answer::new(PPTX, gallery.deck()?)))
 }
 
 /// Requests the studies that the charts need, and renders the gallery once all have ended.

@@ -31,10 +31,11 @@ export class Gallery {
     this.compares.type = "checkbox";
     this.comparison = element("label", "", this.compares, " Compare all designs");
     this.comparison.hidden = true;
-    const png = button("action primary", () => this.savePng(), "Save as PNG");
+    const png = button("action primary", () => this.saveFile("chart", "png"), "Save as PNG");
+    const pptx = button("action", () => this.saveFile("slide", "pptx"), "Save as PPTX");
     const svg = button("action", () => this.saveSvg(), "Save as SVG");
     const copy = button("action", () => this.copy(), "Copy picture");
-    this.saving = element("fieldset", "actions", copy, png, svg);
+    this.saving = element("fieldset", "actions", copy, png, svg, pptx);
     const choices = element(
       "div",
       "actions",
@@ -140,13 +141,18 @@ export class Gallery {
     this.load();
   }
 
+  /** Prepares the chart of before and after, and returns its changes in words. */
+  async currentChanges() {
+    return this.hasEstate ? await this.prepareComparison() : [];
+  }
+
   /** Charts are drawn only while they are in view. */
   async load() {
     if (this.node.hidden || !(this.isJudged || this.hasEstate) || this.isRequested) return;
     this.isRequested = true;
     if (!this.chart) this.picture.replaceChildren(element("p", "blank", "Drawing the charts…"));
     const turn = this.requests.nextTurn("charts");
-    const changes = this.hasEstate ? await this.prepareComparison() : [];
+    const changes = await this.currentChanges();
     if (!this.requests.isCurrent("charts", turn)) return;
     this.changes = changes;
     /** @type {Chart[] | string} */
@@ -185,10 +191,14 @@ export class Gallery {
     setTabStop(this.thumbnails, this.thumbnails.querySelector('[aria-pressed="true"]'));
   }
 
-  async savePng() {
+  /**
+   * @param {string} route
+   * @param {string} extension
+   */
+  async saveFile(route, extension) {
     if (!this.chart) return;
     const { kind } = this.chart;
-    this.save(`-${kind}.png`, await this.requests.file("chart", { ...this.parameters(), kind }));
+    this.save(`-${kind}.${extension}`, await this.requests.file(route, { ...this.parameters(), kind }));
   }
 
   async copy() {

@@ -33,6 +33,7 @@ const TABLE_VIEWS = ["Applications", "Changes"];
 /** The route, the suffix of the file, and the label. */
 const DOWNLOADS = /** @type {const} */ ([
   ["report", ".html", "Report"],
+  ["deck", ".pptx", "Slides"],
   ["workbook", "-result.xlsx", "Workbook"],
   ["result", "-result.json", "Result"],
 ]);
@@ -510,7 +511,8 @@ export class LiveHost {
   async download(route, suffix) {
     if (this.status?.problem) return this.refuseSave(suffix);
     this.frame.say("Preparing the file…");
-    this.frame.save(suffix, await this.requests.file(route));
+    const changes = route === "deck" ? await this.gallery.currentChanges() : [];
+    this.frame.save(suffix, await this.requests.file(route, { changes: changes.join("\n") }));
   }
 
   /** @param {string} suffix */

@@ -1,0 +1,114 @@
+//! The last slide of a deck: what is still open, and what the result assumes. Its audience does not have the scenario,
+//! so it names no key and gives no advice.
+
+use crate::annual::sampling;
+use crate::chart::names;
+use crate::chart::pptx::Section;
+use crate::failure::alike::group_alike;
+use crate::format::block::Setting;
+use crate::format::markup::Backticks;
+use crate::format::terms;
+use crate::objective::questions::folded;
+use crate::objective::selection::RemarkSelection;
+use crate::objective::summary::Summary;
+use crate::outline::summary::{key_settings, scope};
+use crate::summary::title::reliability_warnings;
+use hadr_core::lists::distinct;
+use hadr_core::phrase::{plural, some_of};
+use hadr_results::estate::{is_estate, objective_label, requirements, shared_guesses, unread};
+use hadr_results::{Held, Report};
+
+pub(super) const TITLE: &str = "Assumptions and open questions";
+
+/// The most items of a section. Any further ones are counted.
+const ITEMS: usize = 12;
+/// The most objectives that a condition names.
+const NAMED: usize = 3;
+
+pub(super) fn sections(report: &Report) -> Vec<Section> {
+    let summary = Summary::with(report, RemarkSelection::Slide);
+    let backticks = Backticks::of(report);
+    let section = |heading, texts: Vec<String>| {
+        let sentence = |text: &String| if text.ends_with(['.', '?']) { text.clone() } else { format!("{text}.") };
+        let mut items = distinct(texts.iter().map(|text| names::plain(report, &backticks.to_quotes(&sentence(text)))));
+        if items.len() > ITEMS {
+            let hidden = items.split_off(ITEMS - 1).len();
+            items.push(format!("The full report has {hidden} more."));
+        }
+        Section { heading, items }
+    };
+    vec![
+        section("Open questions", open_questions(report, &summary)),
+        section("Assumptions", assumptions(report, &summary)),
+        section("Limits of the result", limits(report, &summary)),
+    ]
+}
+
+fn open_questions(report: &Report, summary: &Summary) -> Vec<String> {
+    let mut texts = Vec::new();
+    if let Some(estate) = &summary.estate {
+        for question in estate.questions.iter().filter(|question| !question.is_folded) {
+            let guess = if question.answer.is_empty() { "" } else { " Assumed: " };
+            texts.push(format!("{}{guess}{}", question.text, question.answer));
+        }
+        texts.extend(folded(&estate.questions).map(|count| format!("Questions in the full report: {count}")));
+    }
+    texts.extend(conditions(report).into_iter().filter(|one| one.is_open).map(|one| one.text));
+    texts
+}
+
+fn assumptions(report: &Report, summary: &Summary) -> Vec<String> {
+    let mut texts = Vec::from_iter(terms::overrides(report));
+    texts.extend(requirements(report));
+    texts.extend(conditions(report).into_iter().filter(|one| !one.is_open).map(|one| one.text));
+    texts.extend(summary.estate.as_ref().and_then(|estate| shared_guesses(&estate.questions)));
+    texts.extend(summary.not_from_file(report).into_iter().map(|[text, _]| format!("Not from the scenario: {text}")));
+    if !report.assumed.is_empty() {
+        let count = format!("The scenario uses {}", plural(report.assumed.len(), "default"));
+        let settings = key_settings(report).into_iter().map(|Setting { name, value, .. }| format!("{name} {value}"));
+        let examples = Vec::from_iter(settings).join("; ");
+        texts.push(if examples.is_empty() { count } else { format!("{count}, above all: {examples}") });
+    }
+    texts
+}
+
+fn limits(report: &Report, summary: &Summary) -> Vec<String> {
+    let mut texts = Vec::from_iter(reliability_warnings(report).map(|(_, warning)| warning));
+    if report.has_unchecked_pass() {
+        texts.push("The conditions of these verdicts were not checked".into());
+    }
+    texts.extend(unread(report));
+    texts.extend(summary.estate.iter().flat_map(|estate| estate.untested()));
+    if !report.is_list_without_rates() {
+        texts.extend(scope(report));
+        texts.extend(summary.brief_downtime_doubts("see the full report"));
+        texts.extend(sampling::doubts(report));
+    }
+    texts
+}
+
+/// Something that verdicts rest on.
+struct Condition {
+    text: String,
+    /// Whether it leaves those verdicts inconclusive.
+    is_open: bool,
+}
+
+/// Words each condition once, with the objectives that have it. The guesses of an estate are among its questions.
+fn conditions(report: &Report) -> Vec<Condition> {
+    let asks_about_guesses = is_estate(report);
+    let mut all = Vec::new();
+    for objective in &report.objectives {
+        for remark in objective.worded_conditions().iter().filter(|remark| !(asks_about_guesses && remark.is_guess())) {
+            let is_open = objective.verdict == Held::Undecided && !remark.is_guess();
+            all.push((Condition { text: report.titled(remark.statement()), is_open }, objective));
+        }
+    }
+    let mut conditions = Vec::new();
+    for same in group_alike(all, |(first, _), (next, _)| first.text == next.text && first.is_open == next.is_open) {
+        let labels = distinct(same.iter().map(|(_, objective)| format!("“{}”", objective_label(report, objective))));
+        let (Condition { text, is_open }, _) = &same[0];
+        conditions.push(Condition { text: format!("For {}: {text}", some_of(labels, NAMED)), is_open: *is_open });
+    }
+    conditions
+}
