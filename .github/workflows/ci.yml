@@ -57,7 +57,7 @@ jobs:
   integration:
     if: github.event_name == 'push' || github.event_name == 'pull_request'
     runs-on: ubuntu-24.04
-    # These stages install Debian's Chromium, Firefox and Slurm, as root. They share one build.
+    # These stages install Debian's Chromium, Firefox, LibreOffice and Slurm, as root. They share one build.
     container:
       image: rust:1-bookworm
       options: --init

@@ -314,6 +314,9 @@ serverTest("a miss has its reason, a fix and charts", editedShop("1800", "2700")
   await press(page, "Charts");
   const chart = await savedBy(page, () => press(page, "Save as PNG"));
   assert.equal(readFileSync(chart, "latin1").slice(1, 4), "PNG");
+  const slide = readFileSync(await savedBy(page, () => press(page, "Save as PPTX")), "latin1");
+  assert.ok(slide.includes("slides/slide1.xml") && !slide.includes("slides/slide2.xml"));
+  assert.match(readFileSync(await download(page, "Slides"), "latin1"), /slides\/slide2\.xml/);
   assert.equal(readFileSync(file, "utf8"), before);
 });
 

@@ -119,6 +119,9 @@ pageTest("from a workbook to a slide, by keyboard", async (page) => {
   // The program's checksum is the comment of the archive, whose length is in the last 2 bytes.
   const archive = readFileSync(workbook).subarray(0, -2).toString("hex");
   assert.ok(readFileSync(`${SCRATCH}/native.xlsx`, "hex").startsWith(archive), "xlsx");
+  hadr("chart", result, "recovery", "-o", `${SCRATCH}/native.pptx`);
+  const slide = readFileSync(await savedBy(page, () => press(page, "Save as PPTX"))).subarray(0, -2);
+  assert.ok(readFileSync(`${SCRATCH}/native.pptx`, "hex").startsWith(slide.toString("hex")), "pptx");
   await press(page, "Replay");
   await assertFits(page);
 });

@@ -17,7 +17,7 @@ study: {incidents: {trials: 2}, year: {trials: 2, horizon: 1 month, sampling: pl
 ";
 const LOG: &str = "start,minutes,service\n2024-01-15 09:00,45,web\n2024-08-19 18:40,90,web\n";
 const LIST: &str = "Application,RTO,Recovery time\nERP,4 h,1 h\nMail,2 h,3 h\n";
-const EVERY_FORMAT: &str = "-o a.txt -o a.md -o a.html -o a.json -o a.csv -o a.xlsx -o a.svg -o a.png -o a";
+const EVERY_FORMAT: &str = "-o a.txt -o a.md -o a.html -o a.json -o a.csv -o a.xlsx -o a.svg -o a.png -o a.pptx -o a";
 /// The exit codes of a complete result.
 const COMPLETE: &[i32] = &[0, 4, 5];
 
@@ -152,11 +152,11 @@ fn the_rule_holds_for_the_results_of_a_work_directory() {
 #[ignore = "slow: run with --include-ignored"]
 fn the_rule_holds_for_charts_diagrams_plans_and_fits() {
     for (command, outputs) in [
-        ("chart shop.yaml", "-o a.svg -o a.png"),
-        ("chart list.csv --before list.csv", "-o a.svg -o a.png"),
-        ("show shop.yaml", "-o a.txt -o a.mmd -o a.svg -o a.png -o a"),
+        ("chart shop.yaml", "-o a.svg -o a.png -o a.pptx"),
+        ("chart list.csv --before list.csv", "-o a.svg -o a.png -o a.pptx"),
+        ("show shop.yaml", "-o a.txt -o a.mmd -o a.svg -o a.png -o a.pptx -o a"),
         ("plan shop.yaml", "-o a.md -o a.csv -o a.xlsx --schedule s.csv --targets t.csv"),
-        ("fit shop.yaml log.csv", "-o a.txt -o a.md -o a.html -o a.json -o a.svg -o a.png"),
+        ("fit shop.yaml log.csv", "-o a.txt -o a.md -o a.html -o a.json -o a.svg -o a.png -o a.pptx"),
         ("run shop.yaml --bom", "-o a.csv -o a.txt"),
         ("run shop.yaml --format json", "-o a -o a.txt"),
     ] {
@@ -216,7 +216,7 @@ fn the_checksum_is_all_that_a_file_has_beyond_the_standard_output() {
     assert_says(last, &["hadr checksum"]);
 
     // Without its checksum, no output can be told from an edited one.
-    for suffix in ["txt", "md", "html", "json", "csv", "xlsx", "svg", "png"] {
+    for suffix in ["txt", "md", "html", "json", "csv", "xlsx", "svg", "png", "pptx"] {
         let name = format!("a.{suffix}");
         folder.assert_keeps(&format!("run shop.yaml -o {name}"), &name, &printed(suffix), 1);
     }

@@ -1,5 +1,6 @@
 //! `hadr serve`: its rules, and what it simulates when. `browser/serve.js` and `hosts.js` test its page.
 
+use crate::support::archive::slides;
 use crate::support::{MustReplace, Random, assert_omits, assert_says, command, hadr_in, read_text, temp_dir};
 use serde_json::{Value, json};
 use std::fs;
@@ -224,6 +225,7 @@ fn before_and_after_begins_with_the_saved_list_and_its_answers() {
     server.act(&new_rto("orders", "9 h"));
     assert_eq!(server.get("comparison").json(), json!([1]));
     assert_says(&chart().expect("a chart"), &["of 5 applications miss"]);
+    assert_says(&slides(&server.get("deck").bytes)[2], &["of 5 applications miss", " before)"]);
     assert_eq!(fs::read_dir(server.directory.path()).unwrap().count(), 1);
 }
 
@@ -597,6 +599,11 @@ fn charts_are_those_of_the_command() {
         kinds += kind;
     }
     assert_says(&kinds, &["objectives", "designs", "load", "availability", "diagram", "failure-diagram"]);
+    for (route, command) in [("deck", "report result.json"), ("slide?kind=load&designs=all", "chart result.json load")]
+    {
+        hadr_in(directory, &format!("{command} -o a.pptx")).exits(0);
+        assert!(slides(&server.get(route).bytes) == slides(&fs::read(directory.join("a.pptx")).unwrap()), "{route}");
+    }
     assert_says(&server.get("chart?kind=laod").body, &["no chart `laod`", "`load`"]);
 }
 
@@ -678,6 +685,8 @@ struct Answer {
     status: u16,
     head: String,
     body: String,
+    /// The body of a download that is not text.
+    bytes: Vec<u8>,
 }
 
 impl Server {
@@ -797,10 +806,12 @@ impl Drop for Server {
 
 impl Answer {
     fn read(mut stream: TcpStream) -> Self {
-        let mut text = String::new();
-        stream.read_to_string(&mut text).expect("an answer");
+        let mut all = Vec::new();
+        stream.read_to_end(&mut all).expect("an answer");
+        let text = String::from_utf8_lossy(&all);
         let (head, body) = text.split_once("\r\n\r\n").expect("a head");
-        Self { status: head[9..12].parse().expect("a status"), head: head.into(), body: body.into() }
+        let bytes = all[head.len() + 4..].to_vec();
+        Self { status: head[9..12].parse().expect("a status"), head: head.into(), body: body.into(), bytes }
     }
 
     #[track_caller]

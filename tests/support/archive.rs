@@ -1,4 +1,4 @@
-//! Varies a workbook, which is a ZIP archive.
+//! Reads and varies workbooks and presentations, which are ZIP archives.
 
 use std::io::{Cursor, Write};
 use zip::write::SimpleFileOptions;
@@ -20,4 +20,11 @@ pub fn with_entry(archive: &[u8], name: &str, content: &[u8]) -> Vec<u8> {
 pub fn entry(archive: &[u8], name: &str) -> String {
     let mut archive = ZipArchive::new(Cursor::new(archive)).expect("an archive");
     std::io::read_to_string(archive.by_name(name).expect("the entry exists")).expect("text")
+}
+
+/// The XML of each slide of a presentation.
+#[cfg(feature = "charts")]
+pub fn slides(presentation: &[u8]) -> Vec<String> {
+    let count = entry(presentation, "ppt/presentation.xml").matches("<p:sldId ").count();
+    (1..=count).map(|number| entry(presentation, &format!("ppt/slides/slide{number}.xml"))).collect()
 }

@@ -58,6 +58,8 @@ mod outline;
 #[cfg(feature = "charts")]
 mod overrides;
 mod plan;
+#[cfg(feature = "charts")]
+mod pptx;
 mod readings;
 mod remarks;
 #[cfg(feature = "charts")]
