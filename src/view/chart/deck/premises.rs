@@ -11,6 +11,7 @@ use crate::format::terms;
 use crate::objective::questions::folded;
 use crate::objective::selection::RemarkSelection;
 use crate::objective::summary::Summary;
+use crate::outline::sensitivity_of;
 use crate::outline::summary::{key_settings, scope};
 use crate::summary::title::reliability_warnings;
 use hadr_core::lists::distinct;
@@ -22,7 +23,7 @@ pub(super) const TITLE: &str = "Assumptions and open questions";
 
 /// The most items of a section. Any further ones are counted.
 const ITEMS: usize = 12;
-/// The most objectives that a condition names.
+/// The most objectives or designs that an item names.
 const NAMED: usize = 3;
 
 pub(super) fn sections(report: &Report) -> Vec<Section> {
@@ -54,6 +55,17 @@ fn open_questions(report: &Report, summary: &Summary) -> Vec<String> {
         texts.extend(folded(&estate.questions).map(|count| format!("Questions in the full report: {count}")));
     }
     texts.extend(conditions(report).into_iter().filter(|one| one.is_open).map(|one| one.text));
+    // A comparison keeps only the verdicts of its designs, and not their questions.
+    let comparison = report.comparison.as_ref().filter(|comparison| sensitivity_of(comparison).is_none());
+    let mut open_designs = Vec::new();
+    for design in comparison.iter().flat_map(|comparison| &comparison.designs) {
+        if design.scorecard.as_ref().is_some_and(|scorecard| scorecard.verdict() == Some(Held::Undecided)) {
+            open_designs.push(format!("“{}”", terms::design(&design.title)));
+        }
+    }
+    if !open_designs.is_empty() {
+        texts.push(format!("Designs without a conclusive verdict: {}", some_of(open_designs, NAMED)));
+    }
     texts
 }
 
@@ -62,7 +74,7 @@ fn assumptions(report: &Report, summary: &Summary) -> Vec<String> {
     texts.extend(requirements(report));
     texts.extend(conditions(report).into_iter().filter(|one| !one.is_open).map(|one| one.text));
     texts.extend(summary.estate.as_ref().and_then(|estate| shared_guesses(&estate.questions)));
-    texts.extend(summary.not_from_file(report).into_iter().map(|[text, _]| format!("Not from the scenario: {text}")));
+    texts.extend(summary.not_from_file(report).into_iter().map(|[text, _]| format!("Defaults: {text}")));
     if !report.assumed.is_empty() {
         let count = format!("The scenario uses {}", plural(report.assumed.len(), "default"));
         let settings = key_settings(report).into_iter().map(|Setting { name, value, .. }| format!("{name} {value}"));

@@ -15,6 +15,8 @@ const WIDEST_PITCH: f64 = 1.6;
 const LINE_HEIGHT: f64 = 1.2;
 /// Where there is room, a box is so many times as wide as its text, since a translation is often longer.
 const GROWTH: f64 = 2.0;
+/// The box of a short text grows by at least this multiple of its font size, which is room for a long word.
+const LONG_WORD: f64 = 6.0;
 /// The distance that such a box keeps from the next label and from the edge, in pixels.
 const CLEARANCE: f64 = 6.0;
 /// The most columns of the name by which a program lists a box.
@@ -122,7 +124,7 @@ impl Label<'_> {
         self.lines.iter().map(|line| line.width).fold(0.0, f64::max)
     }
 
-    /// A line continues its paragraph if the line before ends no sentence, and had no room for its first word.
+    /// A line continues its paragraph if the line before ends no statement, and had no room for its first word.
     fn paragraphs(&self) -> impl Iterator<Item = &[Line<'_>]> {
         let width = self.width();
         self.lines.chunk_by(move |line, next| {
@@ -130,7 +132,7 @@ impl Label<'_> {
             let words = if next.text.starts_with(|first: char| first.is_ascii_digit()) { 2 } else { 1 };
             let start = Vec::from_iter(next.text.split(' ').take(words)).join(" ");
             let is_full = line.letters.width(&format!("{} {start}", line.text)) > width;
-            line.letters == next.letters && is_full && !line.text.ends_with('.')
+            line.letters == next.letters && is_full && !line.text.ends_with(['.', ')'])
         })
     }
 
@@ -169,7 +171,8 @@ impl Label<'_> {
             At::Right => before,
             At::Middle | At::Upward => before.min(after),
         };
-        (free - CLEARANCE).min((GROWTH - 1.0) * own.width()).max(least)
+        let wanted = ((GROWTH - 1.0) * own.width()).max(LONG_WORD * self.lines[0].letters.size);
+        (free - CLEARANCE).min(wanted).max(least)
     }
 }
 

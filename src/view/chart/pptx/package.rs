@@ -9,6 +9,8 @@ use zip::{System, ZipWriter};
 const DECLARATION: &str = "<?xml version=\"1.0\" encoding=\"UTF-8\" standalone=\"yes\"?>\n";
 const PRESENTATION: &str = "ppt/presentation.xml";
 const PROPERTIES: &str = "ppt/presProps.xml";
+/// The standard does not require this part, but PowerPoint is reported to repair a file without it.
+const VIEW: &str = "ppt/viewProps.xml";
 const MASTER: &str = "ppt/slideMasters/slideMaster1.xml";
 const THEME: &str = "ppt/theme/theme1.xml";
 
@@ -63,7 +65,8 @@ struct Link<'a> {
 pub(in crate::chart) fn presentation(slides: &[SlidePart]) -> Vec<u8> {
     let paths = Vec::from_iter((1..=slides.len()).map(|number| format!("ppt/slides/slide{number}.xml")));
     let link = |kind, path| Link { kind, path };
-    let mut links = vec![link("slideMaster", MASTER), link("theme", THEME), link("presProps", PROPERTIES)];
+    let mut links =
+        vec![link("slideMaster", MASTER), link("theme", THEME), link("presProps", PROPERTIES), link("viewProps", VIEW)];
     let mut ids = String::new();
     // The standard reserves the numbers below 256.
     for (id, path) in (256..).zip(&paths) {
@@ -79,6 +82,7 @@ pub(in crate::chart) fn presentation(slides: &[SlidePart]) -> Vec<u8> {
     let mut parts = vec![
         part(PRESENTATION, "presentationml.presentation.main", main.as_bytes(), links),
         part(PROPERTIES, "presentationml.presProps", include_bytes!("parts/properties.xml").as_slice(), Vec::new()),
+        part(VIEW, "presentationml.viewProps", include_bytes!("parts/view.xml").as_slice(), Vec::new()),
         part(THEME, "theme", theme.as_bytes(), Vec::new()),
         part(MASTER, "presentationml.slideMaster", include_bytes!("parts/master.xml").as_slice(), of_master),
     ];
