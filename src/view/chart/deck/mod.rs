@@ -19,7 +19,7 @@ type Drawing = Result<Vec<u8>, String>;
 pub fn deck(report: &Report, before: Option<&Report>, changes: &[String]) -> Result<Vec<u8>, String> {
     let chart = Chart::new(report, Format::SlideXml);
     let mut drawings = Vec::from_iter(of_study(chart));
-    drawings.push(chart.summary());
+    drawings.extend((0..chart.summary_pages()).map(|page| chart.page(page).summary()));
     if is_estate(report) {
         drawings.push(chart.recovery(None));
     }
