@@ -29,6 +29,7 @@ mod elapsed_time;
 #[cfg(feature = "charts")]
 mod estate_pictures;
 mod examples;
+mod failed_attempts;
 #[cfg(feature = "charts")]
 mod failure_chart;
 #[cfg(feature = "charts")]

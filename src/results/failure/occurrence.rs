@@ -2,6 +2,7 @@
 
 use crate::Report;
 use crate::figure::amount::time;
+use hadr_core::numerals::endless;
 use hadr_core::phrase::plural;
 use serde::{Deserialize, Serialize};
 
@@ -22,6 +23,9 @@ pub struct Occurrence {
     /// The outage at each peak of demand, if the failure leaves too little capacity for good.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recurring_outage: Option<RecurringOutage>,
+    /// The attempt whose failure prolongs the outage most on average. With mean times, that attempt succeeds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failed_attempt: Option<FailedAttempt>,
     /// Whether it takes down a member that is replaced without a health check, so that no detection time counts.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub omits_detection: bool,
@@ -48,6 +52,33 @@ impl RecurringOutage {
     pub fn text(self) -> String {
         format!("for up to {} at {} a week", time(self.duration), plural(self.per_week, "peak"))
     }
+}
+
+/// What happens if one attempt of a recovery fails.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct FailedAttempt {
+    /// What is attempted.
+    pub action: AttemptedAction,
+    /// The probability that one such attempt fails.
+    pub probability: f64,
+    /// The longest outage of any user group if it fails, in seconds and with mean times. It is infinite without a
+    /// recovery.
+    #[serde(deserialize_with = "endless")]
+    pub recovery_time: f64,
+}
+
+/// An action that succeeds only with some probability.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AttemptedAction {
+    /// A replica becomes primary.
+    Promotion,
+    /// A standby that is switched off starts.
+    ColdStart,
+    /// An operator takes a step of a runbook.
+    Step,
+    /// Data is restored.
+    Restore,
 }
 
 impl Report {

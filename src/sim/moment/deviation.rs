@@ -63,7 +63,7 @@ impl AttemptSet {
         self.0 & bit(position) != 0
     }
 
-    pub(crate) fn insert(&mut self, position: usize) {
+    pub fn insert(&mut self, position: usize) {
         self.0 |= bit(position);
     }
 }

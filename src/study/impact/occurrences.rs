@@ -1,9 +1,10 @@
 //! Finds how often each listed failure occurs, and the harm that its trial with mean times does not show.
 //!
-//! A single trial can mislead in two ways. A failure looks harmless if callers `tolerate` it for longer than its mean
-//! repair takes, although a slow repair would take users down. And an overload looks endless if the trial ends during
-//! peak demand, although it would end and recur with the demand.
+//! A single trial can mislead in three ways. A failure looks harmless if callers `tolerate` it for longer than its mean
+//! repair takes, although a slow repair would take users down. An overload looks endless if the trial ends during peak
+//! demand, although it would end and recur with the demand. And an attempt that usually succeeds never fails in it.
 
+use super::attempts;
 use crate::failures::case::Case;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::seconds::{MINUTE, WEEK, YEAR};
@@ -54,6 +55,7 @@ fn occurrence_of(
     let mut occurrence = Occurrence { per_year: per_year(case, system), ..Occurrence::default() };
     occurrence.servers = Some(case.disruption.gray_servers).filter(|&servers| servers > 1);
     occurrence.first_event_at = first_event_at(study, case);
+    occurrence.failed_attempt = attempts::costliest(study, trial, case, record);
     let severity = record.severity();
     if severity == 0.0 && has_tolerance && case.single_component(system).is_some() {
         occurrence.harmless_for = harmless_for(study, trial, case);

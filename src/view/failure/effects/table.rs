@@ -68,14 +68,17 @@ impl Effects<'_> {
         if let Some(trial) = report.replay.as_ref().and_then(|replay| replay.recording.trial) {
             return format!("Times are those of random trial {trial}");
         }
+        let has_attempts = report.occurrences.values().any(|occurrence| occurrence.failed_attempt.is_some());
+        let means =
+            if has_attempts { "Times are means with the likelier outcome of each attempt" } else { "Times are means" };
         let mut starts = report.losses.iter().filter_map(|failure| usual_start(report, &failure.name));
-        let Some(first) = starts.next() else { return "Times are means".into() };
+        let Some(first) = starts.next() else { return means.into() };
         let start =
             if starts.all(|start| start == first) { Moment(first).time_of_week() } else { "peak demand".into() };
         let is_scripted =
             |row: &EffectRow| row.incident().is_some_and(|incident| !incident.usual().failure.is_sequence());
         let exception = if self.shown().any(is_scripted) { " or as scripted" } else { "" };
-        format!("Times are means, for a start at {start}{exception}")
+        format!("{means}, for a start at {start}{exception}")
     }
 
     /// Words the terms of the longest outage that a failover ends, unless an objective has them for the same row.

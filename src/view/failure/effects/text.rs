@@ -16,7 +16,8 @@ use hadr_results::effect::{
     Affected, Failback, FailureAccount, FailureSummary, Form, ImpactClass, NoticedSymptom, Onset, RepairWait, Starts,
     Symptom, duration_text, features_text, slowest, users_text,
 };
-use hadr_results::figure::amount::{count, data, lasting, reads_longer, time};
+use hadr_results::failure::occurrence::{AttemptedAction, FailedAttempt};
+use hadr_results::figure::amount::{count, data, lasting, percent, reads_longer, time};
 use hadr_results::figure::frequency::how_often_briefly;
 use hadr_results::objective::reason::ObstacleKind;
 use hadr_scenario::without_place;
@@ -99,6 +100,8 @@ impl EffectRow<'_> {
         sentences.extend(on_load);
         sentences.extend(self.shortfall(failures));
         sentences.extend(self.other_busy_pools(failures));
+        let attempts = failures.iter().filter_map(|summary| summary.occurrence.failed_attempt);
+        sentences.extend(attempts.max_by(|a, b| a.recovery_time.total_cmp(&b.recovery_time)).map(failed_attempt));
         if failures.iter().any(|summary| summary.occurrence.omits_detection) {
             sentences.push(UNDETECTED.into());
         }
@@ -346,6 +349,16 @@ impl EffectRow<'_> {
 /// Puts `≤` before a figure if `is_bound` says that some failures, starts or users of the row have less.
 fn figure(text: String, is_bound: bool) -> String {
     if is_bound { format!("≤ {text}") } else { text }
+}
+
+fn failed_attempt(FailedAttempt { action, probability, recovery_time }: FailedAttempt) -> String {
+    let subject = match action {
+        AttemptedAction::Promotion => "A promotion",
+        AttemptedAction::ColdStart => "A cold start",
+        AttemptedAction::Step => "A runbook step",
+        AttemptedAction::Restore => "A restore",
+    };
+    format!("{subject} fails {} of the time, and users are then down {}.", percent(probability), lasting(recovery_time))
 }
 
 fn failback(Failback { interruption, .. }: &Failback) -> String {
