@@ -101,6 +101,7 @@ fn judge_annual_objectives(context: &Context, estimates: &Estimates, losses: &Lo
         notes.extend(objective.judge_losses(verdict, &estimates.losses, losses, system));
         if verdict.verdict == Held::Met && objective.is_annual() {
             conditions::complete_annual(number, objective.missed_at_full_service(estimates, system), report);
+            report.objectives[number].candidates.extend(objective.question_on_windows(estimates, system));
         }
         if !notes.is_empty() {
             report.objectives[number].set_notes(notes);

@@ -206,7 +206,9 @@ impl Rounds<'_> {
             let Some((low, high)) = verdict.interval else { continue };
             let widened = |bound: f64| verdict.value + WIDE_MARGIN * (bound - verdict.value);
             let could_turn = (widened(low)..=widened(high)).contains(&verdict.limit);
-            if could_turn {
+            // The share of missed windows can still withhold a pass.
+            let may_be_questioned = objective.leaves_misses_open() && verdict.value <= verdict.limit;
+            if could_turn || may_be_questioned {
                 return false;
             }
         }

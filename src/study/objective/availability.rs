@@ -21,6 +21,10 @@ use hadr_results::{FigureId, Held, Metric, Report, Row, Scope, Verdict};
 use hadr_scenario::model::{Objective, Planned, ServedAt};
 use hadr_sim::system::System;
 
+/// Up to this share of the windows may miss the target of an objective that does not state `missed_at_most`. It is the
+/// share of trials in which other objectives may be missed by default.
+const UNQUESTIONED_MISSES: f64 = 0.05;
+
 /// The figure that an availability objective limits, with its confidence interval.
 struct JudgedFigure {
     value: f64,
@@ -168,6 +172,37 @@ impl CompiledObjective<'_> {
         let text = format!("it is missed in {under}{} of periods of {window}", percent(share));
         let note = Remark::new(WINDOWS_MISSED, Effect::Reason, text);
         Some(note.with("window", window.0).with("share", share).with("is_bound", is_bound))
+    }
+
+    /// Whether the objective has a `window`, but does not say how many windows may miss the target.
+    pub(crate) fn leaves_misses_open(&self) -> bool {
+        self.window().is_some() && self.allowed_misses().is_none()
+    }
+
+    /// Returns an open question if many windows miss the target, and the objective does not say how many may.
+    pub(crate) fn question_on_windows(&self, estimates: &Estimates, system: &System) -> Option<OpenQuestion> {
+        let window = self.window().filter(|_| self.leaves_misses_open())?;
+        let (share, (_, high)) = self.worst_in_windows(estimates, system)?.window_breach.proportion()?;
+        if share <= UNQUESTIONED_MISSES {
+            return None;
+        }
+        let otherwise = Otherwise {
+            metric: Metric::Breach,
+            value: share,
+            limit: UNQUESTIONED_MISSES,
+            when: None,
+            is_typical: false,
+        };
+        // The first answer is the next multiple of 5% above the confidence interval, which the design meets.
+        let generous = ((high / UNQUESTIONED_MISSES).floor() + 1.0) * UNQUESTIONED_MISSES;
+        Some(OpenQuestion {
+            topic: "how many periods may miss the target".into(),
+            statement: format!("the mean is met, but the file does not say how many periods of {window} may miss"),
+            before_figure: Some("; ".into()),
+            values: vec![percent(generous.min(1.0)), percent(UNQUESTIONED_MISSES)],
+            advice: "; the share that your agreement allows is better".into(),
+            ..OpenQuestion::new(WINDOWS_MISSED, Vec::new(), self.key("missed_at_most"), Some(otherwise))
+        })
     }
 
     /// Returns a note on the features of the covered user groups that the objective does not judge, and that miss its

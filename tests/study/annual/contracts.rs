@@ -148,3 +148,33 @@ fn a_second_server_is_proposed_for_too_many_missed_months() {
     let explanation = Study::new(&model).trials(1).explain(&Inquiry::default()).expect("an explanation");
     assert_says(&format!("{:?}", explanation.objectives[0].fixes), &["services.app.instances"]);
 }
+
+/// There are 0.05% × 730 h / 1 h = 0.37 outages a month, and one exceeds the month's 44 min with e^(−44/60) = 48%. So
+/// 16% of the months miss the target, and 17% with the sums of shorter outages.
+const MONTHLY: &str = "
+hadr: 1
+services: {app: {sla: 99.95%, mttr: 1 h}}
+users: {customers: {count: 1000, enter: app}}
+objectives: {contract: {availability: {at_least: 99.9%, window: 1 month}}}
+";
+
+#[test]
+fn a_mean_that_hides_many_missed_months_is_an_open_question() {
+    let verdict = run(MONTHLY).objectives.remove(0);
+    assert_eq!((verdict.verdict, verdict.metric), (Held::Undecided, Metric::Unavailability));
+    let [question] = &verdict.conditions.expect("conditions")[..] else { panic!("one question") };
+    assert_eq!(question.key, "objectives.contract.availability.missed_at_most");
+    let settled = question.answers.iter().map(|answer| {
+        run(&MONTHLY.must_replace("1 month", &format!("1 month, missed_at_most: {}", answer.value))).objectives[0]
+            .verdict
+    });
+    assert_eq!(Vec::from_iter(settled), [Held::Met, Held::Missed]);
+}
+
+/// At 99.995%, 1.7% of the months miss. At 99.8%, the mean misses.
+#[test]
+fn the_mean_decides_if_it_misses_or_if_few_months_do() {
+    for (sla, held) in [("99.995%", Held::Met), ("99.8%", Held::Missed)] {
+        assert_eq!(run(&MONTHLY.must_replace("99.95%", sla)).objectives[0].verdict, held, "{sla}");
+    }
+}
