@@ -16,6 +16,7 @@ mod defaults;
 mod designs;
 mod disasters;
 mod failback;
+mod failback_time;
 mod failure_ids;
 mod fix_limits;
 mod fixes;

@@ -1,8 +1,9 @@
-//! A recovery time counts only what its failure causes. The oracle is the same design with enough capacity, or arithmetic.
+//! A recovery time counts only what its failure causes, and an RTO without `after` also limits the outages that no
+//! failure causes. The oracle is the same design with enough capacity, or arithmetic.
 
-use crate::support::{MustReplace, model, study_mean_times};
+use crate::support::{MustReplace, assert_says, model, study_mean_times};
 use hadr::results::{ALWAYS, Held, Metric, Verdict};
-use hadr::{Report, Study};
+use hadr::{Report, Study, view};
 
 const HOUR: f64 = 3600.0;
 
@@ -17,7 +18,16 @@ const RUSH: &str = "
     users:
       students: {count: 2000, enter: web, demand: {base: 10%, periods: [Mon 09:00-12:00]}}
     objectives:
-      back: {rto: {at_most: 1 min}}";
+      back: {rto: {at_most: 1 min, after: [instance, incident]}}";
+
+const AFTER: &str = "at_most: 1 min, after: [instance, incident]";
+
+/// The primary takes 800 of 1,000 users, so 200 are refused for 8 h on every weekday. A failover takes 90 s.
+const REFUSED_DAILY: &str = "
+    hadr: 1
+    services: {db: {instances: 2, capacity_each: 800 users, failover: rds-multi-az}}
+    users: {clerks: {count: 1000, enter: db, demand: {base: 20%, periods: [Mon-Fri 09:00-17:00]}}}
+    objectives: {back: {rto: 5 min}}";
 
 /// The whole peak is refused.
 fn without_autoscaler() -> String {
@@ -46,19 +56,49 @@ fn assert_only_the_failover_counts(scenario: &str) {
 }
 
 #[test]
+fn a_daily_refusal_misses_an_rto_without_after() {
+    let report = report(REFUSED_DAILY);
+    let Verdict { verdict, value, when, .. } = &report.objectives[0];
+    assert_eq!((*verdict, *value, when.as_deref()), (Held::Missed, 8.0 * HOUR, Some(ALWAYS)));
+    assert_says(&view::answer(&report, false), &["8 h", "until demand falls"]);
+}
+
+#[test]
+fn an_outage_without_a_failure_misses_only_an_rto_that_covers_it() {
+    for (objective, held, seconds) in [
+        ("5 min, after: instance", Held::Met, 90.0),
+        ("9 h", Held::Met, 90.0),
+        ("5 min, until: 75% of users", Held::Met, 90.0),
+        ("5 min, hours: Sat-Sun 09:00-17:00", Held::Met, 90.0),
+        ("5 min, hours: Mon-Fri 15:00-20:00", Held::Missed, 2.0 * HOUR),
+    ] {
+        let found = verdict(&REFUSED_DAILY.must_replace("rto: 5 min", &format!("rto: {objective}")));
+        assert_eq!((found.verdict, found.value.round()), (held, seconds), "{objective}");
+    }
+}
+
+/// The autoscaler takes 5 min, and its servers start in 20 s.
+#[test]
+fn the_lag_of_an_autoscaler_misses_an_rto_without_after() {
+    let found = verdict(&RUSH.must_replace(AFTER, "at_most: 1 min"));
+    assert!(found.verdict == Held::Missed && (320.0..360.0).contains(&found.value), "{found:?}");
+    assert_eq!(found.reason.expect("a reason").value, found.value);
+}
+
+#[test]
 fn a_failover_is_not_charged_for_a_lag_or_a_refused_peak() {
     assert_only_the_failover_counts(RUSH);
     assert_only_the_failover_counts(&without_autoscaler());
     assert_only_the_failover_counts(&without_autoscaler().must_replace("Mon 09:00-12:00", "Sun 22:00-02:00"));
     assert_only_the_failover_counts(
-        &without_autoscaler().must_replace("1 min}", "1 min, level: full, until: 90% of users}"),
+        &without_autoscaler().must_replace("1 min,", "1 min, level: full, until: 90% of users,"),
     );
 }
 
 #[test]
 fn nor_is_a_feature_or_an_unrelated_incident() {
     let feature = format!("{RUSH}\n    features: {{grades: {{needs: db}}}}");
-    assert_only_the_failover_counts(&feature.must_replace("1 min}", "1 min, of: grades}"));
+    assert_only_the_failover_counts(&feature.must_replace("1 min,", "1 min, of: grades,"));
     assert_only_the_failover_counts(&format!(
         "{RUSH}\n    incidents: {{early: [{{at: Mon 08:00, crash: db/1, for: 2 h}}]}}"
     ));
@@ -117,7 +157,7 @@ fn a_design_that_never_recovers_without_a_failure_misses_its_rto() {
 fn a_peak_that_crashes_a_pool_hides_no_pair() {
     let crashes = without_autoscaler().must_replace("refuse, start: 20 s", "crash, restart: 25 min");
     let pair = crashes.must_replace("instances: 3, failover: patroni", "instances: 2, mttr: 20 min");
-    let report = report(&pair.must_replace("at_most: 1 min", "at_most: 5 min, failures: 2"));
+    let report = report(&pair.must_replace(AFTER, "at_most: 5 min, after: instance, failures: 2"));
     assert!((1200.0..1300.0).contains(&report.objectives[0].value), "{:?}", report.objectives);
     assert!(report.findings.iter().any(|finding| finding.text.starts_with("normal operation: web is in a crash loop")));
 }
@@ -133,7 +173,7 @@ fn a_backlog_that_is_full_in_each_peak_is_not_charged() {
         users:
           jobs: {rate: 200 jobs/s, enter: worker, backlog: {limit: 60000 jobs}, demand: {base: 10%, periods: [Mon 09:00-12:00]}}
           staff: {count: 100, enter: web}
-        objectives: {back: {rto: 1 min}}";
+        objectives: {back: {rto: 1 min, after: instance}}";
     let verdict = verdict(scenario);
     assert!(
         verdict.verdict == Held::Met && verdict.note.as_ref().unwrap().contains("without any failure"),
@@ -144,7 +184,7 @@ fn a_backlog_that_is_full_in_each_peak_is_not_charged() {
 #[test]
 fn utilization_counts_the_whole_peak() {
     assert_eq!(
-        verdict(&RUSH.must_replace("rto: {at_most: 1 min}", "utilization: {at_most: 80%, after: primary}")).value,
+        verdict(&RUSH.must_replace(&format!("rto: {{{AFTER}}}"), "utilization: {at_most: 80%, after: primary}")).value,
         4.0
     );
 }

@@ -6,7 +6,7 @@ use crate::recoveries::Recoveries;
 use hadr_results::Bottleneck;
 use hadr_sim::journal::Journal;
 use hadr_sim::system::{Component, Service};
-use hadr_sim::{DataLoss, Decision, LoggedEvent, RestoreChoices, RunbookExecution};
+use hadr_sim::{AutomaticFailback, DataLoss, Decision, LoggedEvent, RestoreChoices, RunbookExecution};
 use std::ops::Range;
 
 /// The loads of the pools and hosts.
@@ -42,6 +42,8 @@ pub struct StorageRecord {
 pub struct OperationRecord {
     /// The runbooks that operators have executed.
     pub executed_runbooks: Vec<RunbookExecution>,
+    /// The failbacks that no operator has ordered.
+    pub automatic_failbacks: Vec<AutomaticFailback>,
     /// The decisions that operators have made.
     pub decisions: Vec<Decision>,
     /// The recoveries of services, which are observed only if an operator can decide anything.

@@ -231,6 +231,7 @@ fn derive_service_fields(name: &str, service: &mut Service, notes: &Notes) {
     service.health_check_is_stated = states("health_check");
     if let Some(profile) = profile::of_service(name, notes) {
         service.traits = profile.traits;
+        service.traits.implies_failback &= !states("failover.failback");
     }
     // With a size, the duration is only the fixed part of a restore.
     if !states("restore.duration")

@@ -168,6 +168,7 @@ impl Profile {
             mirrors_disk: product.take("mirrors_disk").is_some(),
             promotion_is_timeout: product.take("promotion_is_timeout").is_some(),
             restarts_if_isolated: take_span(product, "restarts_if_isolated"),
+            implies_failback: product.get("failback").is_some(),
         };
         let fails_back_by_hand = product.take("failback_by_hand").is_some();
         let covers = take_condition(product, "covers");

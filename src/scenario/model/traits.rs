@@ -19,6 +19,8 @@ pub struct ProductTraits {
     /// The time without quorum after which a primary is restarted and replaced, even if the quorum comes back. If this
     /// is set, a managed witness counts as being on the larger side of a network cut.
     pub restarts_if_isolated: Option<Span>,
+    /// Whether the automatic failback comes from the profile, and the file does not state it.
+    pub implies_failback: bool,
 }
 
 impl ProductTraits {

@@ -51,6 +51,7 @@ impl Trial<'_> {
         clock.journal = Journal::default();
         clock.calls.clear();
         clock.call_count = 0;
+        clock.failbacks.clear();
         clock.admissions.clear();
         clock.checks_until = f64::NEG_INFINITY;
         clock.attempts.reset(options.random_source, !options.has_random_failures, clock.deviation.failed);

@@ -15,7 +15,7 @@ use hadr_record::{Outcome, TrialRecord};
 use hadr_results::objective::decision::Doubt;
 use hadr_results::objective::note::{MarkedUntested, interrupted};
 use hadr_results::objective::remark::Remark;
-use hadr_results::{Held, Report, Verdict};
+use hadr_results::{ALWAYS, Held, Report, Verdict};
 use hadr_sim::LinkUse;
 use hadr_sim::system::System;
 
@@ -87,6 +87,10 @@ fn revise_verdict(
         && !study.context.is_interrupted()
     {
         notes.extend(objective.judge_baseline(verdict, baseline, system));
+        // The notes so far are on the trials of the failures, which no longer decide.
+        if objective.limits_recovery() && verdict.when.as_deref() == Some(ALWAYS) {
+            notes.clear();
+        }
     }
     if let Some(lag_note) = objective.judge_lag(verdict, link_use, system) {
         *notes = vec![lag_note];

@@ -4,8 +4,8 @@
 //! An objective's `after` selects the first failure, and its `then` a second. A *hypothetical* failure is a destruction
 //! that the scenario does not state, and that only `after: disaster` asks for.
 
+use super::CompiledObjective;
 use super::selection::{SelectableFailure, Selection};
-use super::{CompiledObjective, has_failback};
 use hadr_core::value::Hours;
 use hadr_record::TrialRecord;
 use hadr_results::{Kind, Loss};
@@ -14,7 +14,7 @@ use hadr_scenario::model::{Coverage, Objective};
 impl CompiledObjective<'_> {
     /// Whether the objective covers this failure.
     pub(crate) fn covers(&self, failure: &Loss, record: &TrialRecord) -> bool {
-        self.covers_at_some_time(failure, has_failback(record))
+        self.covers_at_some_time(failure, record.has_failback())
             && record.start.is_none_or(|start| self.covers_start(start))
     }
 
@@ -26,6 +26,12 @@ impl CompiledObjective<'_> {
     /// Whether the objective has no `after`.
     pub(crate) fn covers_any_failure(&self) -> bool {
         self.after.is_any()
+    }
+
+    /// Whether the objective covers what happens without any failure: it has no `after`, and is not confined to the
+    /// windows of maintenance.
+    pub(super) fn covers_normal_operation(&self) -> bool {
+        self.after.is_any() && !self.is_confined_to_windows
     }
 
     /// Whether the objective has an `after` that lists only names, and no kind of failure.

@@ -192,12 +192,9 @@ impl CompiledObjective<'_> {
         }
     }
 
-    /// Makes normal operation the worst case of an objective on utilization or delay, if it is. Such an objective
-    /// covers normal operation if it has no `after`, unless it is confined to maintenance windows.
+    /// Makes normal operation the worst case of an objective on utilization or delay, if it is.
     pub(crate) fn judge_normal_load(&self, verdict: &mut Verdict, normal: &TrialRecord, system: &System) {
-        if !self.after.is_any()
-            || self.is_confined_to_windows
-            || !matches!(self.objective, Objective::Utilization(_) | Objective::Delay(_))
+        if !self.covers_normal_operation() || !matches!(self.objective, Objective::Utilization(_) | Objective::Delay(_))
         {
             return;
         }
@@ -237,7 +234,7 @@ impl CompiledObjective<'_> {
         for Outcome { failure: disruption, mean_time_record: history, .. } in
             outcomes.iter().filter(|outcome| outcome.failure.is_scripted())
         {
-            if self.covers_at_some_time(disruption, super::has_failback(history)) && !self.covers(disruption, history) {
+            if self.covers_at_some_time(disruption, history.has_failback()) && !self.covers(disruption, history) {
                 incidents.push(disruption.of.clone());
             }
         }

@@ -17,8 +17,10 @@ mod hosts;
 mod judge;
 mod measure;
 mod narrowing;
+mod normal_outages;
 mod premises;
 mod readings;
+mod recovery_time;
 mod rto;
 mod selection;
 mod services;
@@ -33,6 +35,7 @@ use hadr_scenario::without_place;
 use hadr_sim::system::{Service, System};
 pub use hazard::Hazard;
 pub(crate) use readings::StricterReading;
+pub(crate) use recovery_time::RecoveryTime;
 use selection::Selection;
 pub use selection::names_applications;
 pub(crate) use selection::{SelectableFailure, named_instances};
@@ -164,8 +167,8 @@ impl<'s> CompiledObjective<'s> {
         };
         match self.objective {
             Objective::Rto(rto) => {
-                for interruption in self.timed_interruptions(rto, record, system) {
-                    consider(interruption.subject(system), interruption.duration());
+                for recovery in self.recovery_times(rto, record, system) {
+                    consider(recovery.interruption.subject(system), recovery.duration());
                 }
             }
             Objective::Rpo(_) => {
@@ -400,8 +403,4 @@ fn data_services(service: Service, system: &System) -> Vec<Service> {
         return vec![service];
     }
     spec.members.iter().flat_map(|&member| data_services(member, system)).collect()
-}
-
-fn has_failback(record: &TrialRecord) -> bool {
-    record.operations.executed_runbooks.iter().any(|run| run.fails_back)
 }

@@ -3,7 +3,7 @@
 //! A reader may take an RTO to promise more than it does, for example that all features work again. Each such *reading*
 //! is measured beside the objective, so that a pass can be questioned if the reading would miss the limit.
 
-use super::{CompiledObjective, ObjectiveSubject};
+use super::{CompiledObjective, ObjectiveSubject, RecoveryTime};
 use crate::critical_path::Interruption;
 use hadr_record::TrialRecord;
 use hadr_record::baseline::OutageSubject;
@@ -59,8 +59,8 @@ impl CompiledObjective<'_> {
     pub(crate) fn measure_reading(&self, reading: StricterReading, record: &TrialRecord, system: &System) -> f64 {
         let Objective::Rto(rto) = self.objective else { unreachable!("only an RTO has readings") };
         let interruptions = self.interruptions_by(reading, rto, record, system);
-        let timed = self.on_clock(interruptions, rto, record, system);
-        Interruption::longest(timed).map_or(0.0, |longest| longest.duration())
+        let timed = self.with_failbacks_added(interruptions, rto, record, system);
+        timed.iter().map(RecoveryTime::duration).fold(0.0, f64::max)
     }
 
     fn interruptions_by(

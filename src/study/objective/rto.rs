@@ -1,13 +1,12 @@
 //! Finds the interruptions that a recovery time objective (RTO) covers, and when its clock runs.
 //!
 //! The *subject* of an RTO is the users, the feature or the services that it times. Its value in a trial is the longest
-//! interruption of that subject, counted only while the objective's clock runs. The *baseline* is the trial of normal
-//! operation, without any failure.
+//! [`RecoveryTime`] of that subject, counted only while the objective's clock runs.
 
-use super::{CompiledObjective, ObjectiveSubject, StricterReading};
+use super::{CompiledObjective, ObjectiveSubject, RecoveryTime, StricterReading};
 use crate::critical_path::Interruption;
 use hadr_core::event::EventKind;
-use hadr_record::baseline::{Baseline, OutageSubject};
+use hadr_record::baseline::OutageSubject;
 use hadr_record::dependencies::Dependencies;
 use hadr_record::scope::UserScope;
 use hadr_record::{Key, Outcome, TrialRecord};
@@ -25,8 +24,8 @@ const COINCIDENT_SECONDS: f64 = 1.0;
 const ROUNDING_SECONDS: f64 = 1e-3;
 
 impl Interruption {
-    /// Returns the part of the interruption that an RTO covers. A failback counts for an RTO without `after`, and for
-    /// one on failbacks.
+    /// Returns the part of the interruption that an RTO covers. The failback of a runbook counts only for an RTO
+    /// without `after`, and for one on failbacks. An automatic failback is also a consequence of its failure.
     fn covered_part(
         self,
         objective: &CompiledObjective,
@@ -37,15 +36,14 @@ impl Interruption {
         if objective.after.is_any() {
             return Some(self);
         }
-        let failback = record.failback_at(self.start);
         if objective.is_on_failbacks() {
-            return match (failback, rto.since) {
-                (Some(_), _) => Some(self),
-                (None, Since::Decision) => self.since_failback(record, system),
-                (None, Since::Failure) => None,
+            return match rto.since {
+                _ if record.is_failing_back(self.start) => Some(self),
+                Since::Decision => self.since_failback(record, system),
+                Since::Failure => None,
             };
         }
-        let Some(failback) = failback else { return Some(self) };
+        let Some(failback) = record.runbook_failback_at(self.start) else { return Some(self) };
 
         // The interruption begins in a failback, which this RTO does not cover. Only what a second failure adds counts.
         let second_failure = record.last_failure?;
@@ -75,9 +73,9 @@ impl CompiledObjective<'_> {
         };
         let verdict = decide(Measured::of_test(holds), &[]);
 
-        let timed = self.timed_interruptions(rto, &outcome.mean_time_record, system);
+        let timed = self.recovery_times(rto, &outcome.mean_time_record, system);
         let longest = timed.iter().max_by(|a, b| a.duration().total_cmp(&b.duration()));
-        let from = longest.map_or(0.0, |longest| (longest.start - start).max(0.0));
+        let from = longest.map_or(0.0, |longest| (longest.interruption.start - start).max(0.0));
         Some(RtoMark { objective: self.name.into(), from, limit, verdict })
     }
 
@@ -127,36 +125,37 @@ impl CompiledObjective<'_> {
         Interruption::longest(self.interruptions(rto, record, system)).map(|longest| longest.end)
     }
 
-    /// Returns the interruption that gives an RTO its value in a trial, on the objective's clock.
-    pub(crate) fn longest_interruption(&self, record: &TrialRecord, system: &System) -> Option<Interruption> {
+    /// Returns the recovery time that gives an RTO its value in a trial.
+    pub(crate) fn longest_recovery(&self, record: &TrialRecord, system: &System) -> Option<RecoveryTime> {
         let Objective::Rto(rto) = self.objective else { return None };
-        Interruption::longest(self.timed_interruptions(rto, record, system))
+        RecoveryTime::longest(self.recovery_times(rto, record, system))
+    }
+
+    /// Returns the recovery times that an RTO compares with its limit.
+    pub(super) fn recovery_times(&self, rto: &Rto, record: &TrialRecord, system: &System) -> Vec<RecoveryTime> {
+        self.with_failbacks_added(self.interruptions(rto, record, system), rto, record, system)
     }
 
     /// Returns the interruptions that an RTO covers, each from when its clock starts to when it stops.
     pub(super) fn timed_interruptions(&self, rto: &Rto, record: &TrialRecord, system: &System) -> Vec<Interruption> {
-        self.on_clock(self.interruptions(rto, record, system), rto, record, system)
+        let all = self.interruptions(rto, record, system).into_iter();
+        all.filter_map(|interruption| self.on_clock(interruption, rto, record, system)).collect()
     }
 
-    /// Reduces some interruptions to the parts in which the clock of an RTO runs.
+    /// Returns the part of an interruption in which the clock of an RTO runs.
     pub(super) fn on_clock(
         &self,
-        mut interruptions: Vec<Interruption>,
+        interruption: Interruption,
         rto: &Rto,
         record: &TrialRecord,
         system: &System,
-    ) -> Vec<Interruption> {
-        interruptions.retain_mut(|interruption| {
-            let Some(covered) = interruption.covered_part(self, rto, record, system) else { return false };
-            *interruption = if rto.since == Since::Decision { covered.since_decision(record, system) } else { covered };
-            true
-        });
-        interruptions
+    ) -> Option<Interruption> {
+        let covered = interruption.covered_part(self, rto, record, system)?;
+        Some(if rto.since == Since::Decision { covered.since_decision(record, system) } else { covered })
     }
 
-    /// For an RTO that is met, returns a note if one failure interrupts a subject several times, and those
-    /// interruptions add up to more than the limit. The note is on the failure with the highest total. `number` is the
-    /// objective's index.
+    /// For an RTO that is met, returns a note if one failure has several recovery times for a subject, and those add up
+    /// to more than the limit. The note is on the failure with the highest total. `number` is the objective's index.
     pub(crate) fn repeated_interruptions(
         &self,
         number: u32,
@@ -176,65 +175,18 @@ impl CompiledObjective<'_> {
             if is_sequence || !outcome.mean_time_figures.contains_key(&Key::objective(number)) {
                 continue;
             }
-            let mut timed = self.timed_interruptions(rto, &outcome.mean_time_record, system);
-            timed.retain(|interruption| interruption.duration() > 0.0);
-            for of_subject in timed.chunk_by(|a, b| a.affected == b.affected) {
-                let total: f64 = of_subject.iter().map(Interruption::duration).sum();
+            let mut timed = self.recovery_times(rto, &outcome.mean_time_record, system);
+            timed.retain(|recovery| recovery.duration() > 0.0);
+            for of_subject in timed.chunk_by(|a, b| a.interruption.affected == b.interruption.affected) {
+                let total: f64 = of_subject.iter().map(RecoveryTime::duration).sum();
                 if of_subject.len() > 1 && total.is_finite() && total > highest {
                     highest = total;
-                    let subject = of_subject[0].subject(system);
+                    let subject = of_subject[0].interruption.subject(system);
                     note = Some(repetition_note(subject, &outcome.failure.label(), of_subject.len(), total));
                 }
             }
         }
         note
-    }
-
-    /// Marks an RTO as missed if its subject never recovers in normal operation. If the RTO may still pass, returns a
-    /// note on the longest interruption in normal operation, which it does not count.
-    pub(crate) fn judge_baseline(&self, verdict: &mut Verdict, baseline: &Baseline, system: &System) -> Option<Remark> {
-        let longest = self.longest_in_baseline(baseline, system)?;
-        let of = longest.subject(system);
-        let duration = longest.duration();
-        if duration.is_infinite() {
-            verdict.measure(Measured::AboveLimit);
-            self.blame_normal_operation(verdict, Some(of), duration);
-        }
-        let may_pass = matches!(verdict.verdict, Held::Met | Held::Undecided);
-        let needs_note = may_pass && duration > 0.0;
-        if !needs_note {
-            return None;
-        }
-        let text = format!("an interruption of {} ({of}) occurs without any failure", time(duration));
-        Some(
-            Remark::new("outage_without_failure", Effect::NotCovered, text)
-                .with("subject", of)
-                .with("duration", duration),
-        )
-    }
-
-    /// Returns the longest interruption of an RTO's subject in normal operation.
-    pub(crate) fn longest_in_baseline(&self, baseline: &Baseline, system: &System) -> Option<Interruption> {
-        let Objective::Rto(rto) = self.objective else { return None };
-        let mut all = Vec::new();
-        self.visit_subjects(rto, system, |affected, tolerated| {
-            for (start, end) in Baseline::in_usual_week(baseline.record.outages(affected, tolerated), system) {
-                all.push(Interruption::new(affected, start, end));
-            }
-            if self.is_down_in_all_hours(affected, baseline, system) {
-                all.push(Interruption::new(affected, 0.0, f64::INFINITY));
-            }
-        });
-        Interruption::longest(all)
-    }
-
-    /// Whether the objective has `hours`, in which nobody is served even without a failure.
-    fn is_down_in_all_hours(&self, affected: OutageSubject, baseline: &Baseline, system: &System) -> bool {
-        let Some(hours) = self.objective.hours() else { return false };
-        let week = Baseline::USUAL_WEEK;
-        let outages = baseline.record.total_outages(affected, system);
-        let down: f64 = outages.within(week.start, week.end).map(|(from, to)| hours.between(from, to)).sum();
-        down > hours.between(week.start, week.end) - COINCIDENT_SECONDS
     }
 
     /// Lists all interruptions of the objective's subject.

@@ -1,8 +1,7 @@
 //! Measures an RTO or an RPO for each of the services that it names, and compares an RTO of services with the recovery
 //! of their users.
 
-use super::{CompiledObjective, ObjectiveSubject, data_services};
-use crate::critical_path::Interruption;
+use super::{CompiledObjective, ObjectiveSubject, RecoveryTime, data_services};
 use hadr_core::phrase::some_of;
 use hadr_record::baseline::OutageSubject;
 use hadr_record::dependencies::Dependencies;
@@ -30,18 +29,18 @@ impl CompiledObjective<'_> {
         self.coverage != Coverage::Single
     }
 
-    /// Returns the longest interruption of each service that an RTO names, on its clock.
-    pub(crate) fn interruptions_by_service(
+    /// Returns the longest recovery time of each service that an RTO names.
+    pub(crate) fn recoveries_by_service(
         &self,
         record: &TrialRecord,
         system: &System,
-    ) -> BTreeMap<Service, Interruption> {
+    ) -> BTreeMap<Service, RecoveryTime> {
         let mut longest = BTreeMap::new();
         let Objective::Rto(rto) = self.objective else { return longest };
-        for interruption in self.timed_interruptions(rto, record, system) {
-            let OutageSubject::Service { service, .. } = interruption.affected else { continue };
-            if interruption.duration() > longest.get(&service).map_or(0.0, Interruption::duration) {
-                longest.insert(service, interruption);
+        for recovery in self.recovery_times(rto, record, system) {
+            let OutageSubject::Service { service, .. } = recovery.interruption.affected else { continue };
+            if recovery.duration() > longest.get(&service).map_or(0.0, RecoveryTime::duration) {
+                longest.insert(service, recovery);
             }
         }
         longest
@@ -51,11 +50,11 @@ impl CompiledObjective<'_> {
     /// [`Self::named_services`].
     pub(crate) fn measure_each(&self, record: &TrialRecord, system: &System) -> Vec<f64> {
         assert!(self.limits_recovery() || self.limits_data_loss());
-        let interruptions = self.interruptions_by_service(record, system);
+        let recoveries = self.recoveries_by_service(record, system);
         let mut values = Vec::with_capacity(self.named_services().len());
         for &service in self.named_services() {
             let seconds = if self.limits_recovery() {
-                interruptions.get(&service).map_or(0.0, Interruption::duration)
+                recoveries.get(&service).map_or(0.0, RecoveryTime::duration)
             } else {
                 worst_data_loss(service, record, system)
             };
@@ -81,7 +80,7 @@ impl CompiledObjective<'_> {
         let full = rto.level == ServedAt::Full;
         let users = self.users_by_service(full, system);
         let mut longest_of_services: f64 = 0.0;
-        let mut worst: Option<(Interruption, &Outcome)> = None;
+        let mut worst: Option<(RecoveryTime, &Outcome)> = None;
         for outcome in outcomes.iter().filter(|outcome| outcome.mean_time_figures.contains_key(&Key::objective(number)))
         {
             let record = &outcome.mean_time_record;
@@ -92,8 +91,8 @@ impl CompiledObjective<'_> {
                     groups.extend(its_users);
                 }
             }
-            if let Some(longest) = self.for_users(groups).longest_interruption(record, system)
-                && worst.is_none_or(|(known, _)| longest.duration() > known.duration())
+            if let Some(longest) = self.for_users(groups).longest_recovery(record, system)
+                && worst.as_ref().is_none_or(|(known, _)| longest.duration() > known.duration())
             {
                 worst = Some((longest, outcome));
             }
@@ -102,7 +101,7 @@ impl CompiledObjective<'_> {
         let duration = longest.duration();
         let notable_duration = (longest_of_services * NOTABLY_LONGER).min(self.limit().max(longest_of_services));
         let is_longer = duration > notable_duration;
-        let subject = longest.subject(system).into();
+        let subject = longest.interruption.subject(system).into();
         is_longer.then(|| UsersDownLonger { subject, when: outcome.failure.label(), duration }.remark())
     }
 

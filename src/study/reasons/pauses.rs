@@ -4,7 +4,7 @@
 //! *hold*. A real network may have no such priorities, so the user is told if the RTO depends on them.
 
 use super::deciding::DecidingTrial;
-use crate::objective::CompiledObjective;
+use crate::objective::{CompiledObjective, RecoveryTime};
 use crate::trial::failure_study::{FailureStudy, TrialDetail};
 use hadr_core::event::EventKind;
 use hadr_record::dependencies::Dependencies;
@@ -105,7 +105,7 @@ pub(super) fn add_note(
 /// may have made room.
 fn paused_services(objective: &CompiledObjective, record: &TrialRecord, study: &FailureStudy) -> Vec<String> {
     let system = study.context.system;
-    let Some(interruption) = objective.longest_interruption(record, system) else { return Vec::new() };
+    let Some(RecoveryTime { interruption, .. }) = objective.longest_recovery(record, system) else { return Vec::new() };
     let mut earlier = holds(record);
     earlier.retain(|hold| hold.from < interruption.end);
     if earlier.is_empty() {

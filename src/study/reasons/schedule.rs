@@ -116,8 +116,8 @@ fn interrupted<'a>(study: &FailureStudy<'a>, case: &Case, record: &TrialRecord) 
     let mut services: BTreeMap<Service, Interrupted> = BTreeMap::new();
     for rto in study.context.objectives.iter().filter(|rto| !rto.named_services().is_empty()) {
         let covering = rto.covers(&case.disruption, record).then_some(rto);
-        for (service, interruption) in rto.interruptions_by_service(record, study.context.system) {
-            let entry = Interrupted { interruption, rto: covering };
+        for (service, recovery) in rto.recoveries_by_service(record, study.context.system) {
+            let entry = Interrupted { interruption: recovery.interruption, rto: covering };
             if services.get(&service).is_none_or(|known| entry.deadline() < known.deadline()) {
                 services.insert(service, entry);
             }

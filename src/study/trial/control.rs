@@ -11,18 +11,22 @@ use hadr_core::seconds::WEEK;
 use hadr_record::TrialRecord;
 use hadr_record::baseline::Baseline;
 use hadr_sim::system::System;
-use hadr_sim::{Trial, TrialSetup};
+use hadr_sim::{Injection, Observer, Trial, TrialSetup};
+
+/// The baseline runs for a week beyond its usual week, so that the outages of that week can end.
+const BASELINE_END: f64 = Baseline::USUAL_WEEK.end + WEEK;
 
 /// Finds the outages of normal operation, which are subtracted from those of failures. Returns `None` if there are no
 /// such outages, or if the trial without failures does not settle.
 pub(crate) fn baseline(context: &Context) -> Option<Baseline> {
     let system = context.system;
-    let end = Baseline::USUAL_WEEK.end + WEEK;
-    // Demand needs to follow its profiles only if load can affect recovery.
-    let demand_until = if system.recovery_follows_load() { end } else { 0.0 };
-    let script = follow_demand(0.0..demand_until);
-    let record =
-        run_without_failures(Trial::new(system), &TrialSetup::mean_times(&script, context.stop), end, context)?;
+    let script = baseline_script(system);
+    let record = run_without_failures(
+        Trial::new(system),
+        &TrialSetup::mean_times(&script, context.stop),
+        BASELINE_END,
+        context,
+    )?;
     // An autoscaler that keeps up with mean times can fall behind with random ones.
     let can_refuse = !system.graph.backlogs.is_empty() || system.has_overload_limits();
     let may_lag = can_refuse && !system.graph.autoscalers.is_empty() && !system.graph.profiled.is_empty();
@@ -30,6 +34,21 @@ pub(crate) fn baseline(context: &Context) -> Option<Baseline> {
         return None;
     }
     Some(Baseline::new(record, system))
+}
+
+/// Repeats the trial of the baseline up to a time, with a timeline. Returns its final state, or `None` if it does not
+/// settle.
+pub(crate) fn repeat_baseline<'s>(context: &Context<'s>, until: f64, observer: &mut dyn Observer) -> Option<Trial<'s>> {
+    let script = baseline_script(context.system);
+    let setup = TrialSetup { has_timeline: true, ..TrialSetup::mean_times(&script, context.stop) };
+    let mut trial = Trial::new(context.system);
+    trial.run_from_start(&setup, until, observer).ok()?;
+    Some(trial)
+}
+
+/// Returns the script of the baseline. Demand needs to follow its profiles only if load can affect recovery.
+fn baseline_script(system: &System) -> [(f64, Injection); 2] {
+    follow_demand(0.0..if system.recovery_follows_load() { BASELINE_END } else { 0.0 })
 }
 
 /// Runs the *control* of a `trial` that has run with these `options` up to `until`: the same trial without its failure.

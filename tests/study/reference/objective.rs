@@ -108,6 +108,11 @@ impl Objective {
         self.after.is_some() || !self.after_list.is_empty()
     }
 
+    /// Whether an RTO limits the outages that end without any failure.
+    pub fn limits_normal_operation(&self) -> bool {
+        !self.has_after() && !self.is_confined
+    }
+
     fn is_first(&self, step: &Step) -> bool {
         is_failure(step, self.after) && self.after_list.selects(step)
     }

@@ -95,6 +95,19 @@ impl Outages {
         self.subjects.iter().flat_map(|series| &series.samples).any(|(_, shares)| shares[1] > ROUNDING)
     }
 
+    /// For normal operation: the longest outage that begins in the second week and ends, from when it is within these
+    /// hours.
+    pub fn longest(&self, hours: Option<Hours>) -> f64 {
+        let served = Series { samples: vec![(0.0, [0.0; 2])], tolerated: 0.0 };
+        let mut longest = 0.0_f64;
+        for (from, to) in self.subjects.iter().flat_map(|series| series.beyond(&served, None)) {
+            if from >= WEEK && to.is_finite() {
+                longest = longest.max(to - from - hours.map_or(0.0, |hours| hours.wait(from)));
+            }
+        }
+        longest
+    }
+
     /// For normal operation: whether a subject does not recover in the second week, or serves nobody in these hours of it.
     pub fn never_end(&self, hours: Option<Hours>, system: &System) -> bool {
         let can_crash = system.services.iter().any(|spec| spec.overload == Overload::Crash);

@@ -129,13 +129,19 @@ impl Simulation {
             self.normal.get_or_init(|| self.without_failures([0.0, 2.0 * WEEK], 2.0 * WEEK, RandomSource::Expected));
         let normal = normal.as_ref().ok_or(Stop::NeedsHorizon)?;
         let has_autoscaler = self.scenario.services.values().any(|service| service.autoscale.is_some());
+        // These RTOs treat a failback differently from its failure.
+        let times_failbacks = |name: &str| {
+            let is_concerned =
+                |objective: &Objective| !objective.has_after() || objective.after == Some(Kind::Failback);
+            self.may_fail_back() && objectives.iter().any(|objective| objective.name == name && is_concerned(objective))
+        };
         let has_own_clock = |name: &str| {
             let times_services = || goals.iter().any(|goal| goal.name == name && !goal.named_services().is_empty());
             normal.get(name).is_some_and(|outages| outages.rto.since == Since::Decision || times_services())
         };
         let may_have_normal_outages = has_autoscaler || normal.values().any(Outages::has_any);
         let is_compared = std::ptr::eq(system, &self.system)
-            && (may_have_normal_outages || normal.keys().any(|name| has_own_clock(name)));
+            && (may_have_normal_outages || normal.keys().any(|name| has_own_clock(name) || times_failbacks(name)));
         let ends_collapsed = Cell::new(false);
         let run = |script: &Script| {
             let mut recorder = Recorder::new(&script.actions, &watched, system);
@@ -200,7 +206,11 @@ impl Simulation {
         let mut control = BTreeMap::new();
         if recorder.rtos.values().any(Outages::has_any) {
             let demand = [script.start(), script.demand_until()];
-            control = self.without_failures(demand, horizon, random_source).ok_or(Stop::NeedsHorizon)?;
+            control = if may_have_normal_outages {
+                self.without_failures(demand, horizon, random_source).ok_or(Stop::NeedsHorizon)?
+            } else {
+                normal.clone()
+            };
         }
 
         // Load within hours counts until a week after the last repair.
@@ -215,13 +225,22 @@ impl Simulation {
             let goal = goals.iter().find(|goal| goal.name == objective.name).expect("a goal for each objective");
             values.push(match objective.load_hours() {
                 None if objective.figure == Figure::Rto && matches!(case, Case::Normal) => {
-                    if normal[&objective.name].never_end(objective.hours, system) { f64::INFINITY } else { 0.0 }
+                    let outages = &normal[&objective.name];
+                    if outages.never_end(objective.hours, system) {
+                        f64::INFINITY
+                    } else if objective.limits_normal_operation() {
+                        outages.longest(objective.hours)
+                    } else {
+                        0.0
+                    }
                 }
-                None if control
-                    .get(&objective.name)
-                    .is_some_and(|control| control.has_any() || has_own_clock(&objective.name)) =>
+                None if control.get(&objective.name).is_some_and(|control| {
+                    let has_failback = recorder.record.has_failback() && times_failbacks(&objective.name);
+                    control.has_any() || has_own_clock(&objective.name) || has_failback
+                }) =>
                 {
                     recovery_time(
+                        &self.scenario,
                         case,
                         objective,
                         &recorder.rtos[&objective.name],
@@ -245,6 +264,12 @@ impl Simulation {
             });
         }
         Ok(Measured { values, over: recorder.over() })
+    }
+
+    fn may_fail_back(&self) -> bool {
+        let is_automatic = |failover: &model::Failover| failover.failback == Some(model::Failback::Immediate);
+        self.scenario.services.values().filter_map(|service| service.failover.as_ref()).any(is_automatic)
+            || self.system.operations.runbooks.iter().any(|runbook| runbook.failbacks().next().is_some())
     }
 
     /// A pool that refuses users gets the retries of refused attempts, and one that collapses those of all requests.
@@ -329,8 +354,10 @@ impl Simulation {
     }
 }
 
-/// The longest interruption that a case adds to those of the `control`, in which nothing fails.
+/// The longest interruption that a case adds to those of the `control`, in which nothing fails. Without
+/// `after`, the stated failbacks of a single failure count toward its interruption, unless they have a window.
 fn recovery_time(
+    scenario: &Scenario,
     case: &Case,
     objective: &Objective,
     outages: &Outages,
@@ -345,13 +372,20 @@ fn recovery_time(
         | Case::Pair(Step { cause: Cause::Maintenance(_), .. }, Step { at, .. }) => Some(*at),
         _ => None,
     };
+    let adds_failbacks = !objective.has_after() && matches!(case, Case::Single(_));
     let mut longest = 0.0_f64;
     for ((series, normal), &subject) in outages.subjects.iter().zip(&control.subjects).zip(&outages.owners) {
+        // The longest interruption of the current failure, and the sum of its failbacks so far.
+        let mut of_failure = 0.0_f64;
+        let mut of_failbacks = 0.0;
         for (from, to) in series.beyond(normal, fixed_start) {
             let mut failbacks =
                 recorder.record.operations.executed_runbooks.iter().filter(|execution| execution.fails_back);
             let failback = failbacks.find(|execution| execution.decided <= from && from <= execution.ended);
+            let mut automatic = recorder.record.operations.automatic_failbacks.clone();
+            automatic.retain(|failback| failback.began <= from && from <= failback.ended);
             let start = match (rto.after, failback, case) {
+                (Some(Kind::Failback), ..) if !automatic.is_empty() => Some(from),
                 (Some(Kind::Failback), None, _) if rto.since == Since::Decision => {
                     recorder.history.failback_in((from, to), subject, full, system)
                 }
@@ -365,13 +399,33 @@ fn recovery_time(
                 _ => None,
             };
             let Some(start) = start else { continue };
-            longest = longest.max(match rto.since {
+            let seconds = match rto.since {
                 Since::Failure => to - start,
                 Since::Decision => recorder.history.count((start, to), subject, full, system),
-            });
+            };
+            let is_unscheduled = failback.is_some_and(|execution| system.runbook_window(execution.runbook).is_none())
+                || automatic.iter().any(|failback| {
+                    states_failback_at_once(&scenario.services[&system.service(failback.service).name])
+                });
+            if adds_failbacks && is_unscheduled {
+                of_failbacks += seconds;
+            } else if of_failbacks > 0.0 {
+                of_failure = seconds;
+                of_failbacks = 0.0;
+            } else {
+                of_failure = of_failure.max(seconds);
+            }
+            longest = longest.max(of_failure + of_failbacks);
         }
     }
     longest
+}
+
+fn states_failback_at_once(service: &model::Service) -> bool {
+    let is_at_once = |failover: &model::Failover| {
+        failover.failback == Some(model::Failback::Immediate) && failover.failback_at.is_none()
+    };
+    service.failover.as_ref().is_some_and(is_at_once) && !service.traits.implies_failback
 }
 
 fn options(script: &[(f64, Injection)], random_source: RandomSource) -> TrialSetup<'_> {

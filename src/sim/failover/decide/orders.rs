@@ -9,7 +9,7 @@ use super::Decider;
 use crate::engine::{Purpose, stream};
 use crate::failover::eligibility::{FailbackState, Promoter};
 use crate::failover::failback::FailbackSchedule;
-use crate::failover::member::PromotionCause;
+use crate::failover::member::{PromotionCause, Role};
 use crate::failover::spec::Environment;
 use crate::failover::view::PartitionView;
 use crate::journal::ClusterWait;
@@ -191,8 +191,7 @@ impl Decider<'_> {
             self.scheduler.clock.note_call(self.now);
         }
         match self.failback_time(schedule) {
-            FailbackTime::Now if self.view().has_quorum(home) => self.replace_primary(home, PromotionCause::Plan),
-            FailbackTime::Now => self.promote_by_order(home, PromotionCause::Plan),
+            FailbackTime::Now => self.begin_failback(home),
             FailbackTime::Awaited => {}
             FailbackTime::Window(opening) => {
                 self.partition().failback_check = self.scheduler.wake_at(opening, ClusterWait::FailbackWindow);
@@ -202,6 +201,20 @@ impl Decider<'_> {
                 self.partition().failback_check = self.scheduler.wake_at(next_check, ClusterWait::FailbackCheck);
             }
         }
+    }
+
+    /// Begins an automatic failback, and records how long it takes.
+    fn begin_failback(&mut self, home: NodeId) {
+        if !self.view().has_quorum(home) {
+            self.force_quorums(home);
+        }
+        self.replace_primary(home, PromotionCause::Plan);
+        let ended = match self.view().member(home).role {
+            Role::Promoting(promotion) if promotion.due.is_finite() => promotion.due,
+            _ => self.now,
+        };
+        let service = self.view().spec.rules.service;
+        self.scheduler.clock.note_failback(service, ended);
     }
 
     /// Returns whether an automatic failback would be safe now.

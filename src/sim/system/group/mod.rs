@@ -232,6 +232,11 @@ impl Detect {
 }
 
 impl GroupSpec {
+    /// Returns whether the file itself asks for an automatic failback, and gives it no window.
+    pub fn has_unscheduled_failback(&self) -> bool {
+        self.failback.is_automatic && self.failback.window.is_none() && !self.traits.implies_failback
+    }
+
     /// Returns the time in which a delayed copy replays its log before it is promoted. It is zero for any other node.
     pub(crate) fn replay(&self, node: NodeId) -> Law {
         self.copies.replays.iter().find(|replay| replay.copy == node).map_or(Law::ZERO, |replay| replay.duration)
