@@ -1,4 +1,4 @@
-# Product profiles: the settings that `like: NAME`, or the name alone, stands for. See docs/products.md.
+# Product profiles: the settings that `like: NAME`, or the name alone, stands for. See docs/reference/products.md.
 # Each product is parsed on its own: indent its name by two spaces, and share no anchors.
 #
 # version   the release that is modeled
@@ -22,6 +22,7 @@
 # documented    defaults outside `failover` (see expand/documented.rs): `copy_lag` in another site, `copy_promotion`,
 #               and `retention`, the vendor's shortest default for backups. 5 min is an estimate for "minutes".
 #               `own_voters` is what `managed` stands for, if users have to run that themselves.
+#               `failback` is the vendor's time for a whole failback, if the profile models only its switchover.
 # limits    where the product can do worse than its model; a shape can have them too. A PASS shows one if a failure
 #           that it covers has the `situation` (see expand/limits.rs), and the most `data_loss`, further `delay` or
 #           further `load` would exceed its limit. With `keys`, it is an open question until the service states one.
@@ -120,25 +121,21 @@ failover:
   cloudnative-pg:
     # Before Kubernetes 1.32, a failed node is detected 10 s sooner. The operator can also fail over when its own status
     # request times out after 30 s, which is not modeled.
-    version: CloudNativePG 1.27
+    version: CloudNativePG 1.31
     documented: {own_voters: "the Kubernetes API"}
     witness: managed # The operator and the Kubernetes API.
     witness_role: monitor
     quorum: 2 # The isolation check stops a primary that reaches neither the API nor a replica.
     detect: {lease: {ttl: 50 s, renew: 10 s}}
-    step_down: 30 s
-    restarts_if_isolated: 30 s # Its liveness probe fails, and the kubelet stops it.
+    step_down: 13 s # An isolated primary begins a fast shutdown 10 to 13 s after it last renewed its lease.
+    restarts_if_isolated: 10 s
     restart_first: 25 s # The mean time for three failed readiness probes, 10 s apart.
+    status_timeout: 15 s # The candidate waits for the primary's lease, unless the former primary has released it.
     replication: asynchronous
     promotion: 5 s
-    source: "automated failover, primary isolation check; Kubernetes 1.32, node-monitor-grace-period"
-    assumed: [promotion, step_down]
+    source: "automated failover: leaseDurationSeconds 15; instance manager, primary isolation; Kubernetes 1.32, node-monitor-grace-period"
+    assumed: [promotion]
     shapes:
-      asynchronous:
-        when: {members: 2.., replication: asynchronous}
-        step_down: 210 s # Open sessions of an isolated primary can commit for 180 s after it begins to stop.
-        source: "CloudNativePG, smartShutdownTimeout 180 s after the isolation check; bug report 10423"
-        assumed: [step_down]
       single instance: {when: {members: 1}, quorum: 1}
   sql-mirroring:
     version: SQL Server 2012 to 2022
@@ -224,11 +221,11 @@ failover:
         source: "Azure SQL Database, failover groups overview"
       - situation: automatic_failover_across_sites
         delay: unbounded
-        says: "Microsoft fails a group over only in a widespread outage, and possibly long after the grace period"
+        says: "Microsoft fails a group over only in a widespread outage, and as a best effort, which took about 8 h in September 2023"
         keys: [failover.detect]
-        answers: ["{noticed_after: 1 h}"]
-        advice: "use a longer time if you expect one"
-        source: "Azure SQL Database, failover groups overview"
+        answers: ["{noticed_after: 1 h}", "{noticed_after: 8 h}"]
+        advice: "1 h is only the shortest grace period"
+        source: "Azure SQL Database, reliability guide; Azure status history, incident 2LZ0-3DG"
     shapes:
       any:
         shared_storage: true
@@ -281,6 +278,7 @@ failover:
     decided_by: on-call
     failback: immediate
     failback_by_hand: true
+    documented: {failback: 30 min} # Recovery time for pool failover and pool failback. Users are mostly degraded.
     replication: {batches: {every: 2 min, duration: 30 s}}
     source: "planning for central site voice resiliency; Set-CsBackupServiceConfiguration"
     assumed: [detect.heartbeat.interval, replication.batches.duration, returns_after, failback]
@@ -656,7 +654,8 @@ failover:
     replication: {synchronous: {drop_after: 0 s}}
     source: "reliability guide: a synchronous standby that serves no reads; failover typically takes 60 to 120 s; no failback"
     assumed: [detect, replication.synchronous.drop_after]
-    documented: {copy_lag: 5 min, copy_promotion: 5 min, retention: 7 days}
+    # Reliability guides: a forced promotion typically takes 1 to 3 min for PostgreSQL, and up to 2 min for MySQL.
+    documented: {copy_lag: 5 min, copy_promotion: 3 min, retention: 7 days}
     shapes:
       any:
         service: {replaced_after: 10 min, placement: {within: zone}}
@@ -790,7 +789,7 @@ failover:
     # A follower that is cut off from the leader, but still reaches the controllers, stalls its partitions for
     # 30 to 45 s. A rolling restart that drains the next broker before the imbalance check loads some brokers more than
     # an even split would.
-    version: Kafka 3.9 with KRaft
+    version: Kafka 3.9 with KRaft and the Java client
     documented: {own_voters: "the quorum of controllers"}
     covers: {members: 2..}
     voters: managed
@@ -812,6 +811,13 @@ failover:
     source: "request.timeout.ms, broker.session.timeout.ms, broker.heartbeat.interval.ms, replica.lag.time.max.ms, min.insync.replicas, leader.imbalance.check.interval.seconds, log.flush.interval.messages; Linux, dirty_expire_centisecs plus dirty_writeback_centisecs"
     assumed: [partitions.count, partitions.copies, step_down]
     limits:
+      - situation: failover
+        delay: 30 s
+        says: "producers that use librdkafka wait 60 s for a silent broker, where the Java client waits 30 s"
+        keys: [failover.promotion.duration]
+        answers: [21 s, 51 s]
+        advice: "that is the timeout of your producers, less 9 s of detection"
+        source: "librdkafka, configuration: socket.timeout.ms"
       - situation: failover
         load: 34%
         says: "Kafka spreads second replicas unevenly, so one broker can get a third more leaders than is simulated"

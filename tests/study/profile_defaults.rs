@@ -121,13 +121,13 @@ users: {staff: {count: 100, enter: db}}
 ";
 
 #[test]
-fn an_isolated_cloudnative_pg_primary_commits_for_210_seconds() {
+fn an_isolated_cloudnative_pg_primary_stops_after_13_seconds() {
     let step_down = |settings: &[&str]| {
         let design = read(&PAIR.replace("lync-pool-pairing", "cloudnative-pg"), settings).designs.remove(0);
         design.assumed.into_iter().find(|one| one.path == "services.db.failover.step_down").map(|one| one.value)
     };
-    assert_eq!(step_down(&[]).as_deref(), Some("210 s"));
-    assert_eq!(step_down(&["services.db.failover.replication=synchronous"]).as_deref(), Some("30 s"));
+    assert_eq!(step_down(&[]).as_deref(), Some("13 s"));
+    assert_eq!(step_down(&["services.db.failover.replication=synchronous"]).as_deref(), Some("13 s"));
 }
 
 #[test]

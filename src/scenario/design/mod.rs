@@ -191,6 +191,13 @@ impl Design {
         Some((product.as_str(), data::profile(product)?.documented.retention?))
     }
 
+    /// Returns the name of a service's failover product, and the time that its vendor gives for a whole failback.
+    #[doc(hidden)]
+    pub fn documented_failback(&self, service: &str) -> Option<(&str, Span)> {
+        let product = self.products.get(&format!("services.{service}.failover"))?;
+        Some((product.as_str(), data::profile(product)?.documented.failback?))
+    }
+
     /// Makes the values that are defaults in `baseline` behave as defaults here too, although a setting has changed
     /// them.
     ///

@@ -110,6 +110,8 @@ pub(crate) struct Documented {
     pub copy_promotion: Option<Span>,
     /// The shortest time for which the product keeps backups by default.
     pub retention: Option<Span>,
+    /// The time for which the whole procedure of a failback may keep users from full service.
+    pub failback: Option<Span>,
     /// A description of the `managed` voters or witness, if the customer has to run them instead of a provider.
     pub own_voters: Option<String>,
 }
@@ -158,6 +160,7 @@ impl Profile {
             copy_lag: take_span(&mut texts, "copy_lag"),
             copy_promotion: take_span(&mut texts, "copy_promotion"),
             retention: take_span(&mut texts, "retention"),
+            failback: take_span(&mut texts, "failback"),
             own_voters: take_text(&mut texts, "own_voters"),
         };
         let limits = ProfileLimit::take_all(product);

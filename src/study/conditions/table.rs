@@ -6,7 +6,7 @@ use super::{
     hosts, idle_waits, ignored, instant_detection, instant_starts, lost_bases, managed_service, model_limits,
     omissions, on_call, pod_room, profile_limits, readings, remote_reads, replaced_starts, rerouting, retention,
     split_pools, standbys, start_order, stranded_guests, stretched_clusters, undestroyed_sites, unreached_stores,
-    unserved, unsized_pools, untried_ages, voters,
+    unserved, unsized_pools, untimed_failback, untried_ages, voters,
 };
 
 /// A verdict lists its open questions in this order.
@@ -49,6 +49,7 @@ pub(super) const CHALLENGES: &[Challenge] = &[
     model_limits::HUNG_STANDBY,
     profile_limits::CHALLENGE,
     unsized_pools::CHALLENGE,
+    untimed_failback::CHALLENGE,
     omissions::STORES_WITHOUT_FAILOVER,
     omissions::DESTROYED_BACK_ENDS,
     untried_ages::CHALLENGE,

@@ -11,7 +11,7 @@ use hadr_record::{DowntimeMeasure, TrialRecord};
 use hadr_results::objective::excluded::Excluded;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
-use hadr_scenario::model::{Accepted, Objective};
+use hadr_scenario::model::{Accepted, Objective, ServedAt};
 use hadr_sim::system::{Service, System};
 use std::ops::Range;
 
@@ -32,6 +32,13 @@ impl CompiledObjective<'_> {
     /// Whether the objective is an RTO or an availability.
     pub(crate) fn limits_outages(&self) -> bool {
         self.limits_recovery() || self.limits_downtime()
+    }
+
+    /// Whether the objective is an RTO that a failback can miss although it mostly degrades service: one on failbacks,
+    /// or one on full service after any failure.
+    pub(crate) fn times_degraded_failbacks(&self) -> bool {
+        let Objective::Rto(rto) = self.objective else { return false };
+        self.is_on_failbacks() || (self.after.is_any() && rto.level == ServedAt::Full)
     }
 
     pub(crate) fn accepts(&self, reading: Accepted) -> bool {

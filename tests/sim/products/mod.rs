@@ -1,6 +1,7 @@
 //! Product profiles and failover rules, checked against the vendors' documentation in trials with mean times.
 
 mod profiles;
+mod questions;
 mod rules;
 mod stale;
 mod synchronous_standby;

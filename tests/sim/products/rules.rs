@@ -138,7 +138,7 @@ fn pacemaker_starts_its_service_again_when_quorum_returns() {
     assert_near!(found, 100.0 - 8.53 + 30.0 + 0.5 + 30.0, Tolerance::Absolute(0.01));
 }
 
-/// Its liveness probe fails after 30 s.
+/// It begins to stop once it has failed to renew its lease for 10 s.
 #[test]
 fn cloudnative_pg_replaces_a_primary_that_was_isolated_for_long_enough() {
     let text = "
@@ -154,7 +154,7 @@ incidents: {blip: {cut: [n1 to n2, n1 to n3], for: 45 s}}";
             let timeline = hadr::view::timeline(&report, Some("blip"), false, false).expect("a timeline");
             timeline.contains("pg@n2/1 is primary") || timeline.contains("pg/2 is primary")
         };
-        assert!(is_replaced("incidents.blip.1.for=40 s"), "{replication}");
-        assert!(!is_replaced("incidents.blip.1.for=20 s"), "{replication}");
+        assert!(is_replaced("incidents.blip.1.for=20 s"), "{replication}");
+        assert!(!is_replaced("incidents.blip.1.for=8 s"), "{replication}");
     }
 }

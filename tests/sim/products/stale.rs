@@ -102,9 +102,8 @@ fn a_primary_that_cannot_be_replaced_needs_no_monitor() {
 /// SQL Server takes a principal offline that loses its witness after its mirror, and CloudNativePG an isolated primary.
 #[test]
 fn other_products_stop_in_either_order() {
-    // The open sessions of CloudNativePG go on for another 180 s.
-    for (product, at_least) in [("sql-mirroring", 3500.0), ("cloudnative-pg", 3500.0 - 180.0)] {
+    for product in ["sql-mirroring", "cloudnative-pg"] {
         let events = "{crash: db/2, for: 2 h}, {at: 30 min, crash: w/1, for: 1 h}";
-        assert!(outage(&format!("like: {product}, witness: w/1"), events) > at_least, "{product}");
+        assert!(outage(&format!("like: {product}, witness: w/1"), events) > 3500.0, "{product}");
     }
 }

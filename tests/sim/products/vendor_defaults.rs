@@ -25,7 +25,7 @@ users: {{staff: {{count: 100, enter: db}}}}"
 #[test]
 fn each_product_has_the_values_of_its_vendor() {
     for (product, expected) in [
-        ("azure-flexible-server", [300.0, 300.0, 7.0]),
+        ("azure-flexible-server", [300.0, 180.0, 7.0]),
         ("cloud-sql", [300.0, 300.0, 7.0]),
         ("azure-sql-database", [1.0, 60.0, 7.0]),
         ("rds-multi-az", [1.0, 300.0, 7.0]),
