@@ -76,6 +76,8 @@ fn each_failure_of_an_incident_gets_its_own_failback() {
 fn an_rto_on_failbacks_covers_an_automatic_one() {
     let text = PAIR.must_replace("rto: 15 min", "rto: 5 min, after: failback");
     assert_eq!(result(&text), (Held::Missed, FAILBACK));
+    // After a short repair, users get no service between the failover and the failback.
+    assert_eq!(result(&text.must_replace("4 h, 4 h", "5 min, 5 min")), (Held::Missed, FAILBACK));
     assert_eq!(result(&text.must_replace("failback: immediate", "failback_at: Sun 02:00")), (Held::Missed, FAILBACK));
     assert_eq!(
         result(&text.must_replace("failback: immediate", "failback: immediate, switchover: 1 min")),

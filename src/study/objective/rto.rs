@@ -37,11 +37,11 @@ impl Interruption {
             return Some(self);
         }
         if objective.is_on_failbacks() {
-            return match rto.since {
-                _ if record.is_failing_back(self.start) => Some(self),
-                Since::Decision => self.since_failback(record, system),
-                Since::Failure => None,
-            };
+            if record.is_failing_back(self.start) {
+                return Some(self);
+            }
+            let decided = if rto.since == Since::Decision { self.since_failback(record, system) } else { None };
+            return decided.or_else(|| self.during_automatic_failback(record));
         }
         let Some(failback) = record.runbook_failback_at(self.start) else { return Some(self) };
 
@@ -53,6 +53,18 @@ impl Interruption {
         }
         let is_prolonged_by_failure = second_failure <= self.end && failback.ended < self.end;
         is_prolonged_by_failure.then_some(Self { start: failback.ended, ..self })
+    }
+
+    /// Returns the longest part of the interruption in which an automatic failback is under way. After a short repair,
+    /// a failback follows its failover at once, so the two make one interruption.
+    fn during_automatic_failback(self, record: &TrialRecord) -> Option<Self> {
+        let failbacks = record.operations.automatic_failbacks.iter();
+        let parts = failbacks.map(|failback| Self {
+            start: failback.began.max(self.start),
+            end: failback.ended.min(self.end),
+            ..self
+        });
+        Self::longest(parts).filter(|longest| longest.duration() > 0.0)
     }
 }
 

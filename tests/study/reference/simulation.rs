@@ -398,6 +398,12 @@ fn recovery_time(
                 }
                 _ => None,
             };
+            if rto.after == Some(Kind::Failback) && start.is_none() {
+                // A failback can follow its failover without a gap.
+                for failback in &recorder.record.operations.automatic_failbacks {
+                    longest = longest.max(failback.ended.min(to) - failback.began.max(from));
+                }
+            }
             let Some(start) = start else { continue };
             let seconds = match rto.since {
                 Since::Failure => to - start,
