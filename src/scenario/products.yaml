@@ -23,6 +23,7 @@
 #               and `retention`, the vendor's shortest default for backups. 5 min is an estimate for "minutes".
 #               `own_voters` is what `managed` stands for, if users have to run that themselves.
 #               `failback` is the vendor's time for a whole failback, if the profile models only its switchover.
+#               `slow_clients` is the `promotion` that stands for the timeout of other common clients.
 # limits    where the product can do worse than its model; a shape can have them too. A PASS shows one if a failure
 #           that it covers has the `situation` (see expand/limits.rs), and the most `data_loss`, further `delay` or
 #           further `load` would exceed its limit. With `keys`, it is an open question until the service states one.
@@ -790,7 +791,8 @@ failover:
     # 30 to 45 s. A rolling restart that drains the next broker before the imbalance check loads some brokers more than
     # an even split would.
     version: Kafka 3.9 with KRaft and the Java client
-    documented: {own_voters: "the quorum of controllers"}
+    # The socket.timeout.ms of librdkafka is 60 s, of which detection takes 9 s.
+    documented: {own_voters: "the quorum of controllers", slow_clients: 51 s}
     covers: {members: 2..}
     voters: managed
     detect: {lease: {ttl: 9 s, renew: 2 s}}
@@ -811,13 +813,6 @@ failover:
     source: "request.timeout.ms, broker.session.timeout.ms, broker.heartbeat.interval.ms, replica.lag.time.max.ms, min.insync.replicas, leader.imbalance.check.interval.seconds, log.flush.interval.messages; Linux, dirty_expire_centisecs plus dirty_writeback_centisecs"
     assumed: [partitions.count, partitions.copies, step_down]
     limits:
-      - situation: failover
-        delay: 30 s
-        says: "producers that use librdkafka wait 60 s for a silent broker, where the Java client waits 30 s"
-        keys: [failover.promotion.duration]
-        answers: [21 s, 51 s]
-        advice: "that is the timeout of your producers, less 9 s of detection"
-        source: "librdkafka, configuration: socket.timeout.ms"
       - situation: failover
         load: 34%
         says: "Kafka spreads second replicas unevenly, so one broker can get a third more leaders than is simulated"

@@ -198,6 +198,13 @@ impl Design {
         Some((product.as_str(), data::profile(product)?.documented.failback?))
     }
 
+    /// Returns the name of a service's failover product, and its `promotion` for clients with a longer timeout.
+    #[doc(hidden)]
+    pub fn promotion_for_slow_clients(&self, service: &str) -> Option<(&str, Span)> {
+        let product = self.products.get(&format!("services.{service}.failover"))?;
+        Some((product.as_str(), data::profile(product)?.documented.slow_clients?))
+    }
+
     /// Makes the values that are defaults in `baseline` behave as defaults here too, although a setting has changed
     /// them.
     ///

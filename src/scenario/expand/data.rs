@@ -112,6 +112,8 @@ pub(crate) struct Documented {
     pub retention: Option<Span>,
     /// The time for which the whole procedure of a failback may keep users from full service.
     pub failback: Option<Span>,
+    /// The `promotion` for common clients whose timeout is longer than that of the modeled client.
+    pub slow_clients: Option<Span>,
     /// A description of the `managed` voters or witness, if the customer has to run them instead of a provider.
     pub own_voters: Option<String>,
 }
@@ -161,6 +163,7 @@ impl Profile {
             copy_promotion: take_span(&mut texts, "copy_promotion"),
             retention: take_span(&mut texts, "retention"),
             failback: take_span(&mut texts, "failback"),
+            slow_clients: take_span(&mut texts, "slow_clients"),
             own_voters: take_text(&mut texts, "own_voters"),
         };
         let limits = ProfileLimit::take_all(product);

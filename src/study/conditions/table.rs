@@ -5,8 +5,8 @@ use super::{
     assumed_times, backup_durations, backups, common_cause, constant_demand, deep_check, guessed_places, guest_repairs,
     hosts, idle_waits, ignored, instant_detection, instant_starts, lost_bases, managed_service, model_limits,
     omissions, on_call, pod_room, profile_limits, readings, remote_reads, replaced_starts, rerouting, retention,
-    split_pools, standbys, start_order, stranded_guests, stretched_clusters, undestroyed_sites, unreached_stores,
-    unserved, unsized_pools, untimed_failback, untried_ages, voters,
+    slow_clients, split_pools, standbys, start_order, stranded_guests, stretched_clusters, undestroyed_sites,
+    unreached_stores, unserved, unsized_pools, untimed_failback, untried_ages, voters,
 };
 
 /// A verdict lists its open questions in this order.
@@ -49,6 +49,7 @@ pub(super) const CHALLENGES: &[Challenge] = &[
     model_limits::HUNG_STANDBY,
     profile_limits::CHALLENGE,
     unsized_pools::CHALLENGE,
+    slow_clients::CHALLENGE,
     untimed_failback::CHALLENGE,
     omissions::STORES_WITHOUT_FAILOVER,
     omissions::DESTROYED_BACK_ENDS,

@@ -106,7 +106,7 @@ places: {main: {zones: 3}}
 services: {db: {instances: 6, capacity_each: 100 users, overload: refuse, failover: kafka}}
 users: {staff: {count: 300, enter: db}}
 ";
-    assert_eq!(limits(text, &["objectives.o={rto: 40 s}"]), [""; 0]);
+    assert_eq!(limits(text, &["objectives.o={rto: 70 s}"]), [""; 0]);
     assert_eq!(limits(text, &["objectives.o={utilization: 80%}"]), ["failover.partitions.balance"]);
     assert_eq!(limits(text, &["objectives.o={utilization: 80%}", "users.staff.count=230"]), [""; 0]);
 }
