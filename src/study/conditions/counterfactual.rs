@@ -86,13 +86,13 @@ fn find_consequences(
     // The assumption may cause outages even in normal operation, without any failure.
     for &number in numbers {
         let objective = &objectives[number];
-        let normal_outage = study.baseline.and_then(|baseline| objective.longest_in_baseline(baseline, system));
+        let normal_outage = study.baseline.and_then(|baseline| objective.miss_in_baseline(baseline, system));
         if objective.is_annual() {
             let before = without_failures(objective, evidence.study);
             let after = without_failures(objective, study);
             rises.insert(number, after.iter().zip(before).map(|(after, before)| after - before).collect());
-        } else if normal_outage.is_some_and(|longest| longest.duration().is_infinite()) {
-            result.figures.insert(number, objective.value_under_other_assumption(f64::INFINITY, None));
+        } else if let Some(outage) = normal_outage {
+            result.figures.insert(number, objective.value_under_other_assumption(outage.duration(), None));
         }
     }
 

@@ -17,7 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// A guest may have to start after its dependencies.
 pub(super) const CHALLENGE: Challenge = Challenge {
-    concerns: |objective| objective.limits_recovery() && !objective.accepts(Accepted::OverlappingStarts),
+    concerns: |objective| objective.limits_outages() && !objective.accepts(Accepted::OverlappingStarts),
     test: Test::Each(examine),
 };
 
@@ -38,6 +38,7 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
     let system = evidence.system();
     let timed = timed_services(objective, evidence);
     let mut worst: Option<OrderedMiss> = None;
+    let mut total_rise = 0.0;
     for (case, record) in evidence.covered_by(objective) {
         let delayed = delayed_starts(&timed, record, system);
         if delayed.is_empty() {
@@ -49,13 +50,17 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
             service.start = Some(Law::Fixed(Span(seconds)));
         }
         let mut consequences = counterfactual::of_design(evidence, &in_order, &[(case, record)], &[objective_index]);
-        if let Some(otherwise) = consequences.figures.remove(&objective_index)
-            && worst.as_ref().is_none_or(|worst| otherwise.value > worst.otherwise.value)
-        {
+        let Some(otherwise) = consequences.figures.remove(&objective_index) else { continue };
+        total_rise += otherwise.value;
+        if worst.as_ref().is_none_or(|worst| otherwise.value > worst.otherwise.value) {
             worst = Some(OrderedMiss { otherwise, delayed });
         }
     }
-    let Some(OrderedMiss { otherwise, delayed }) = worst else { return };
+    let Some(OrderedMiss { mut otherwise, delayed }) = worst else { return };
+    // For an availability, the figure of each failure is what it adds to the estimate.
+    if objective.is_annual() {
+        otherwise.value = total_rise;
+    }
     let mut subjects: Vec<String> = delayed.keys().map(|&guest| system.service(guest).base.clone()).collect();
     subjects.dedup();
     // The report joins `statement`, `before_figure` and the figure into a sentence. `advice` continues another one.
@@ -69,7 +74,7 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
     });
 }
 
-/// Returns the services with a stated `start` that an RTO needs, dependencies first.
+/// Returns the services with a stated `start` that an objective needs, dependencies first.
 fn timed_services(objective: &CompiledObjective, evidence: &Evidence) -> Vec<Service> {
     let system = evidence.system();
     if system.hosting.hosts.is_empty() {

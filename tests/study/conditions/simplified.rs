@@ -52,6 +52,16 @@ fn a_start_that_replaces_that_of_the_scheduler_says_so() {
     assert_eq!(found("vm-restart", &[only_recovery, accepted]), NONE);
 }
 
+/// The limit allows 3.1 h a year, against 2.2 h with overlapping starts and 3.8 h without.
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn overlapping_starts_that_decide_an_availability_are_a_question() {
+    let verdict = |settings: &[&str]| run_with(&fixture("guests-in-order"), settings).objectives.swap_remove(0);
+    let asked = verdict(&[]);
+    assert_eq!(Vec::from_iter(asked.open_questions().map(|question| &question.kind)), ["overlapping_starts"]);
+    assert_eq!(verdict(&["objectives.up.availability=99.95%"]).verdict, Held::Met);
+}
+
 #[test]
 fn a_time_that_never_passes_is_a_condition() {
     assert_eq!(found("guest-restart", &[]), ["ignored services.erp.restart"]);
