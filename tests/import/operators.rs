@@ -32,7 +32,8 @@ fn outage(imported: &Imported, operator_hosts: Option<&str>) -> f64 {
 #[test]
 fn a_failover_waits_for_the_operator() {
     let without = outage(&cluster(None), None);
-    assert!(without < 60.0, "{without}");
+    // Detection and promotion take 50 s, and the primary's lease 15 s.
+    assert_eq!(without, 50.0 + 15.0);
     let single = cluster(Some(1));
     assert_entry(&single, "db", &["witness: operator"]);
     assert_eq!(outage(&single, Some("[node/2]")), without);

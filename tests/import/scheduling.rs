@@ -272,8 +272,8 @@ fn operators_have_their_own_keys() {
     objects.push(of("postgresql.cnpg.io", "ScheduledBackup", "daily", json!({"cluster": {"name": "app"}})));
     let postgres = cluster(&nodes("xxy"), &objects);
     assert_entry(&postgres, "app", &["every: 300 s, keep: 2 weeks"]);
-    // The lease was renewed 5 s before the failure, and the promotion takes 5 s.
-    assert_eq!([outage(&postgres, "instance node/1"), outage(&postgres, "zone x")], [50.0 + 40.0, ZONE_REPAIR]);
+    // The lease was renewed 5 s before the failure, and the promotion takes 5 s. The primary's own lease adds 15 s.
+    assert_eq!([outage(&postgres, "instance node/1"), outage(&postgres, "zone x")], [50.0 + 40.0 + 15.0, ZONE_REPAIR]);
 
     let template = json!({"pod": {"affinity": {"nodeAffinity": {REQUIRED: among(ZONE, &["x"])}}}});
     let spec = json!({"kafka": {"replicas": 2, "template": template}, "zookeeper": {"replicas": 3}});

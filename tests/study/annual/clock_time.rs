@@ -72,5 +72,7 @@ fn the_mean_is_still_weighted() {
     let verdict = &report.objectives[0];
     let exact = 0.5 * 0.05 / (50.0 + 118.0 * 0.05);
     assert!((verdict.value / exact - 1.0).abs() < 0.01, "{}", verdict.value);
-    assert_eq!((verdict.verdict, report.contracts[0].missed.value), (Held::Met, 1.0));
+    // The mean is met, but every month misses.
+    assert_eq!((verdict.verdict, report.contracts[0].missed.value), (Held::Undecided, 1.0));
+    assert_eq!(Vec::from_iter(verdict.open_questions().map(|question| &question.kind)), ["windows_missed"]);
 }

@@ -49,16 +49,18 @@ fn assert_figure(figure: &Value, exact: f64) {
 }
 
 #[test]
-fn a_window_alone_reports_months_and_years_but_judges_the_mean() {
+fn a_window_alone_reports_months_and_years_beside_the_mean() {
     let [_, missed] = poisson(0.5);
     for sampling in ["plain", "importance"] {
         let report = run(&format!("{SHOP}study: {{year: {{trials: 200, sampling: {sampling}}}}}"));
         assert_figure(&contract(&report)["missed"], missed);
         assert_figure(&contract(&report)["years_with_miss"], 1.0 - (1.0 - missed).powi(12));
-        assert_eq!((report.objectives[0].verdict, report.objectives[0].metric), (Held::Met, Metric::Unavailability));
+        // The mean is met, but 9% of the months miss.
+        let verdict = &report.objectives[0];
+        assert_eq!((verdict.verdict, verdict.metric), (Held::Undecided, Metric::Unavailability));
         assert_says(
             &view::full(&report, false),
-            &["sla PASS missed in", "% of months; mean 99.9", "at least one miss in"],
+            &["sla INCONCLUSIVE missed in", "% of months; mean 99.9", "at least one miss in"],
         );
         assert_eq!(report.inventory.expect("an inventory").cost, None);
     }
