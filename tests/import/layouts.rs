@@ -123,6 +123,8 @@ fn names_are_read_in_the_encoding_of_their_list() {
         ("Kim’s wiki", b"Kim\x92s wiki"),
     ] {
         let imported = |name: &[u8]| import(&[("a.csv", &[b"Name,RTO\nerp,1 h\n", name, b",2 h"].concat())]).unwrap();
-        assert_eq!(imported(bytes), imported(name.as_bytes()), "{name}");
+        let legacy = imported(bytes);
+        assert_eq!(body(&legacy), body(&imported(name.as_bytes())), "{name}");
+        assert_says(&legacy.warnings.join("\n"), &["is not in Unicode, and was read as"]);
     }
 }

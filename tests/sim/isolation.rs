@@ -230,7 +230,7 @@ fn a_forced_quorum_holds_in_each_profile() {
 fn a_pass_says_if_its_interruptions_add_up_to_more_than_the_limit() {
     let met = |limit: &str| {
         let text = OFFICE.must_replace("rto: 1 h", limit);
-        let report = report(&text, &["services.db.failover.failback=immediate"]);
+        let report = report(&text, &["services.db.failover.failback=immediate", "people.on-call.decide=10 min"]);
         assert_eq!(report.objectives[0].verdict, Held::Met);
         report
     };

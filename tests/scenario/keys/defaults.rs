@@ -163,16 +163,16 @@ fn a_check_from_assume_is_listed_once() {
 }
 
 #[test]
-fn an_assumed_time_that_decides_a_verdict_is_one_finding() {
+fn an_assumed_time_that_decides_a_verdict_is_one_question() {
     let design = baseline(
         "hadr: 1
 services: {cache: {instances: 2, failover: elasticache}}
 users: {staff: {count: 100, enter: cache}}
 objectives: {back: {rto: 1 min, after: leader}}",
     );
-    let findings = run_mean_times(design).findings;
-    let paths: Vec<&str> =
-        findings.iter().map(|found| found.key.as_str()).filter(|path| path.contains(".detect")).collect();
+    let report = run_mean_times(design);
+    let questions = report.objectives[0].open_questions();
+    let paths: Vec<&str> = questions.map(|asked| asked.key.as_str()).filter(|path| path.contains(".detect")).collect();
     assert_eq!(paths, ["services.cache.failover.detect.noticed_after"]);
 }
 
