@@ -1,8 +1,8 @@
 //! Challenges a pass that rests on a time for which nobody vouches: a guess, or a default without a source.
 //!
 //! Such a time decides the pass if twice that time would miss the limit. The times in the reason of the verdict are
-//! doubled by arithmetic. A restore or a lag can also hide behind a longer one that is stated, so these are doubled in
-//! further trials.
+//! doubled by arithmetic. A restore, a lag or a guessed time can also hide behind a longer one that is stated, so these
+//! are doubled in further trials.
 
 use super::challenge::{Challenge, Pass, Test};
 use super::counterfactual;
@@ -150,8 +150,8 @@ fn is_usual_practice(path: &str, evidence: &Evidence) -> bool {
     }
 }
 
-/// Returns a question on the first assumed restore or lag that would miss the limit if it were doubled, although it is
-/// not part of the worst case.
+/// Returns a question on the first assumed restore or lag, or guessed promotion or start, that would miss the limit if it
+/// were doubled, although it is not part of the worst case.
 fn beside_reason(pass: &Pass, evidence: &Evidence) -> Option<OpenQuestion> {
     let objective = pass.objective;
     let system = evidence.system();
@@ -166,17 +166,21 @@ fn beside_reason(pass: &Pass, evidence: &Evidence) -> Option<OpenQuestion> {
 
     for service in objective.dependencies(system).services() {
         let name = &system.service(service).name;
-        let mut failures = near_limit.clone();
-        if objective.limits_recovery() {
-            failures.retain(|(_, record)| restored_sources(service, record, system).next().is_some());
-        } else {
-            failures.retain(|(_, record)| is_near_limit(record.seconds_lost(service)));
-        }
-        let Some(stated) = scenario.services.get(name).filter(|_| !failures.is_empty()) else { continue };
-        let times_of = if objective.limits_recovery() { restore_times } else { lags };
+        let Some(stated) = scenario.services.get(name) else { continue };
+        let times_of = if objective.limits_recovery() { recovery_times } else { lags };
         for (position, time) in times_of(&mut stated.clone()).into_iter().enumerate() {
             let path = format!("services.{name}.{}", time.key);
             let Some(assumption) = assumptions_behind(&path, evidence).pop() else { continue };
+            let mut failures = near_limit.clone();
+            failures.retain(|(_, record)| match time.kind {
+                TimeKind::Restore => restored_sources(service, record, system).next().is_some(),
+                TimeKind::Lag => is_near_limit(record.seconds_lost(service)),
+                TimeKind::Takeover => true,
+            });
+            // Nearly every service has a default takeover of seconds, which is not worth trials of its own.
+            if failures.is_empty() || (time.kind == TimeKind::Takeover && !evidence.design.states(&assumption.path)) {
+                continue;
+            }
             let mut slower = scenario.clone();
             let changed = slower.services.get_mut(name).expect("both designs have the same entries");
             *times_of(changed).swap_remove(position).law = Law::Fixed(Span(2.0 * time.law.mean()));
@@ -191,13 +195,32 @@ fn beside_reason(pass: &Pass, evidence: &Evidence) -> Option<OpenQuestion> {
 
 /// A time of a service, with its path within that service.
 struct KeyedTime<'s> {
+    kind: TimeKind,
     key: String,
     law: &'s mut Law,
 }
 
-fn restore_times(service: &mut Service) -> Vec<KeyedTime<'_>> {
-    let restores = service.restore.iter_mut();
-    restores.map(|restore| KeyedTime { key: "restore.duration".into(), law: &mut restore.duration }).collect()
+#[derive(Clone, Copy, PartialEq)]
+enum TimeKind {
+    Restore,
+    Lag,
+    /// A promotion, or the start of an instance.
+    Takeover,
+}
+
+fn recovery_times(service: &mut Service) -> Vec<KeyedTime<'_>> {
+    let mut times = Vec::new();
+    if let Some(restore) = &mut service.restore {
+        times.push(KeyedTime { kind: TimeKind::Restore, key: "restore.duration".into(), law: &mut restore.duration });
+    }
+    if let Some(failover) = &mut service.failover {
+        let law = &mut failover.promotion.duration;
+        times.push(KeyedTime { kind: TimeKind::Takeover, key: "failover.promotion.duration".into(), law });
+    }
+    if let Some(law) = &mut service.start {
+        times.push(KeyedTime { kind: TimeKind::Takeover, key: "start".into(), law });
+    }
+    times
 }
 
 fn lags(service: &mut Service) -> Vec<KeyedTime<'_>> {
@@ -205,12 +228,16 @@ fn lags(service: &mut Service) -> Vec<KeyedTime<'_>> {
     with_own_lag.retain(|name| inherited_lag(service, name).is_none());
     let mut lags = Vec::new();
     for (name, copy) in service.copies.iter_mut().filter(|(name, _)| with_own_lag.contains(name)) {
-        lags.push(KeyedTime { key: format!("copies.{name}.lag"), law: &mut copy.lag });
+        lags.push(KeyedTime { kind: TimeKind::Lag, key: format!("copies.{name}.lag"), law: &mut copy.lag });
     }
     if let Some(failover) = &mut service.failover
         && let Some(Replication::Asynchronous(replica)) = &mut failover.replication
     {
-        lags.push(KeyedTime { key: "failover.replication.asynchronous.lag".into(), law: &mut replica.lag });
+        lags.push(KeyedTime {
+            kind: TimeKind::Lag,
+            key: "failover.replication.asynchronous.lag".into(),
+            law: &mut replica.lag,
+        });
     }
     lags
 }

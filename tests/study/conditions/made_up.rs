@@ -329,3 +329,20 @@ objectives: {back: {rto: 5 min}}";
     Question { kind: "ignored", key: "people.on-call.call_in", otherwise: Some(62.0 * MINUTE), answered: &[] }
         .assert_open(of_failures, &repaired, &[]);
 }
+
+/// The worst failure is that of `a`, with 50 min. Twice the guess for `b` is 80 min.
+#[test]
+fn a_guess_behind_a_longer_stated_time_is_a_question() {
+    let text = "
+services:
+  a: {instances: 2, failover: {promotion: 50 min, witness: managed}}
+  b: {instances: 2, failover: {promotion: 40 min, witness: managed}}
+users: {staff: {count: 100, enter: a, needs: b}}
+objectives: {back: {rto: 1 h, after: instance}}";
+    assert_passes(text, &[]);
+    let guessed = format!("{text}\nguessed: [services.b.failover.promotion]");
+    let verdict = of_failures(&guessed, &[]);
+    assert_eq!(Vec::from_iter(verdict.open_questions().map(|question| &question.kind)), ["assumed_time"]);
+    let with_room = of_failures(&guessed, &["services.a.failover.promotion=80 min", "objectives.back.rto=85 min"]);
+    assert_eq!(with_room.verdict, Held::Met);
+}
