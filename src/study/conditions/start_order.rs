@@ -4,6 +4,7 @@
 use super::challenge::{Challenge, Pass, Test};
 use super::counterfactual;
 use super::evidence::Evidence;
+use crate::failures::case::Case;
 use crate::objective::CompiledObjective;
 use hadr_core::event::EventKind;
 use hadr_core::phrase::some_of;
@@ -25,6 +26,12 @@ pub(super) const CHALLENGE: Challenge = Challenge {
 /// its dependencies.
 type DelayedStarts = BTreeMap<Service, f64>;
 
+/// The failures that delay the same guests by the same times, and can therefore share one changed design.
+struct EqualDelays<'a> {
+    delayed: DelayedStarts,
+    failures: Vec<(&'a Case, &'a TrialRecord)>,
+}
+
 /// The figure with which a failure would miss an objective if its guests started in order.
 struct OrderedMiss {
     otherwise: Otherwise,
@@ -37,19 +44,24 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
     let Pass { number: objective_index, objective, .. } = *pass;
     let system = evidence.system();
     let timed = timed_services(objective, evidence);
-    let mut worst: Option<OrderedMiss> = None;
-    let mut total_rise = 0.0;
+    let mut groups: Vec<EqualDelays> = Vec::new();
     for (case, record) in evidence.covered_by(objective) {
         let delayed = delayed_starts(&timed, record, system);
-        if delayed.is_empty() {
-            continue;
+        if let Some(group) = groups.iter_mut().find(|group| group.delayed == delayed) {
+            group.failures.push((case, record));
+        } else if !delayed.is_empty() {
+            groups.push(EqualDelays { delayed, failures: vec![(case, record)] });
         }
+    }
+    let mut worst: Option<OrderedMiss> = None;
+    let mut total_rise = 0.0;
+    for EqualDelays { delayed, failures } in groups {
         let mut in_order = evidence.study.scenario.clone();
         for (&guest, &seconds) in &delayed {
             let service = in_order.services.get_mut(&system.service(guest).name).expect("the system has its services");
             service.start = Some(Law::Fixed(Span(seconds)));
         }
-        let mut consequences = counterfactual::of_design(evidence, &in_order, &[(case, record)], &[objective_index]);
+        let mut consequences = counterfactual::of_design(evidence, &in_order, &failures, &[objective_index]);
         let Some(otherwise) = consequences.figures.remove(&objective_index) else { continue };
         total_rise += otherwise.value;
         if worst.as_ref().is_none_or(|worst| otherwise.value > worst.otherwise.value) {
@@ -57,7 +69,7 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
         }
     }
     let Some(OrderedMiss { mut otherwise, delayed }) = worst else { return };
-    // For an availability, the figure of each failure is what it adds to the estimate.
+    // For an availability, the figure of each group is what it adds to the estimate.
     if objective.is_annual() {
         otherwise.value = total_rise;
     }

@@ -3,7 +3,7 @@
 //! By default, a service works with any one of its instances. That suits a balanced pool, but not a number of machines
 //! that each have their own job. A guest is *stranded* if it still has no host just before the repair.
 
-use super::challenge::{Challenge, Pass, Test};
+use super::challenge::{Challenge, ChallengeInputs, Pass, Test};
 use super::evidence::Evidence;
 use super::unserved::end_of;
 use crate::failures::case::Case;
@@ -16,46 +16,64 @@ use hadr_results::objective::remark::Remark;
 use hadr_sim::engine::TICK;
 use hadr_sim::inspect::obstacles::stranded_guests;
 use hadr_sim::system::{Component, Service, System};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The service may need all its instances.
 pub(super) const CHALLENGE: Challenge =
-    Challenge { concerns: |objective| objective.limits_recovery(), test: Test::Each(examine) };
+    Challenge { concerns: |objective| objective.limits_recovery(), test: Test::Together(examine) };
 
-/// Asks about the first covered failure that strands such a guest for longer than the limit.
-fn examine(pass: &mut Pass, evidence: &Evidence) {
-    let objective = pass.objective;
+/// Asks each pass about the first covered failure that strands such a guest for longer than the limit. Each failure is
+/// simulated at most once.
+fn examine(passes: &mut [Pass], inputs: &ChallengeInputs) {
+    let evidence = inputs.evidence;
     let system = evidence.system();
     if system.hosting.hosts.is_empty() {
         return;
     }
-    let mut services = Vec::from_iter(objective.dependencies(system).services());
-    services.retain(|&service| may_need_all(service, evidence));
-    if services.is_empty() {
-        return;
-    }
-    for (case, _) in evidence.covered_by(objective) {
-        if !fails_hosts(case, system) || !exceeds(case.disruption.lasts, objective.limit()) {
+    let mut stranded_by_failure: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
+    for pass in passes {
+        let objective = pass.objective;
+        let mut services = Vec::from_iter(objective.dependencies(system).services());
+        services.retain(|&service| may_need_all(service, evidence));
+        if services.is_empty() {
             continue;
         }
-        let state = case.state_before(end_of(case) - TICK, system);
-        let Some(&service) = services.iter().find(|&&service| stranded_guests(service, &state) > 0) else { continue };
-        let spec = system.service(service);
-        let stranded = stranded_guests(service, &state);
-        let instances = spec.instances.iter().count();
-        let name = &spec.name;
-        let key = evidence.design.service_path(name, "min_available");
-        let figure = objective.value_under_other_assumption(case.disruption.lasts, Some(case.disruption.label()));
-        let otherwise = Otherwise { is_typical: true, ..figure };
-        pass.ask(OpenQuestion {
-            topic: format!("whether {name} needs all its instances"),
-            statement: format!("no host is left for {stranded} of {instances} instances of {name}"),
-            before_figure: Some("; if it needs all, ".into()),
-            values: vec!["all".into(), "1".into()],
-            is_default: true,
-            ..OpenQuestion::new("stranded_guests", vec![name.clone()], key, Some(otherwise))
-        });
-        return;
+        for (case, _) in evidence.covered_by(objective) {
+            if !fails_hosts(case, system) || !exceeds(case.disruption.lasts, objective.limit()) {
+                continue;
+            }
+            let stranded = stranded_by_failure.entry(&case.disruption.name).or_insert_with(|| {
+                let state = case.state_before(end_of(case) - TICK, system);
+                (0..).zip(&system.services).map(|(service, _)| stranded_guests(service, &state)).collect()
+            });
+            if let Some(&service) = services.iter().find(|&&service| stranded[service as usize] > 0) {
+                pass.ask(question(service, stranded[service as usize], case, objective, evidence));
+                break;
+            }
+        }
+    }
+}
+
+fn question(
+    service: Service,
+    stranded: usize,
+    case: &Case,
+    objective: &CompiledObjective,
+    evidence: &Evidence,
+) -> OpenQuestion {
+    let spec = evidence.system().service(service);
+    let instances = spec.instances.iter().count();
+    let name = &spec.name;
+    let key = evidence.design.service_path(name, "min_available");
+    let figure = objective.value_under_other_assumption(case.disruption.lasts, Some(case.disruption.label()));
+    let otherwise = Otherwise { is_typical: true, ..figure };
+    OpenQuestion {
+        topic: format!("whether {name} needs all its instances"),
+        statement: format!("no host is left for {stranded} of {instances} instances of {name}"),
+        before_figure: Some("; if it needs all, ".into()),
+        values: vec!["all".into(), "1".into()],
+        is_default: true,
+        ..OpenQuestion::new("stranded_guests", vec![name.clone()], key, Some(otherwise))
     }
 }
 
