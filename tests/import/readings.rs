@@ -255,3 +255,28 @@ fn a_renamed_sheet_or_row_leaves_the_other_choices_of_a_plan() {
     let kept = import_in_page(&[("p.md", text.as_bytes())], &options).err().unwrap().still_valid.unwrap();
     assert_eq!((kept.sheets.len(), kept.columns, &kept.values[..]), (0, options.columns, &options.values[1..]));
 }
+
+/// The work of `erp` begins after 90 min.
+#[test]
+fn the_date_of_a_log_of_tests_is_proposed_beside_a_target() {
+    let list = "Name,RTO,RPO,Backup frequency\nerp,2 h,1 h,Hourly";
+    let tests = "Name,Incident Date,Actual RTO,Target RTO\nerp,2026-03-14,3 h,2 h\nerp,2026-10-10,18 min,2 h";
+    let imported = confirm(&[("a.csv", list.as_bytes()), ("b.csv", tests.as_bytes())], Options::default());
+    assert_eq!(Results::of(&imported).recovery("erp"), (Held::Met, 1.8));
+}
+
+#[test]
+fn tests_that_differ_without_dates_give_no_color_until_one_is_named() {
+    let list = "Name,RTO,Recovery,Backup frequency\nerp,2 h,10 min,Hourly";
+    for (first, second, answered) in [("3 h,Fail", "18 min,Pass", Green), ("18 min,Pass", "3 h,Fail", Red)] {
+        let tests = format!("Name,Actual RTO (only the work),Test result\nerp,{first}\nerp,{second}");
+        let files = [("a.csv", list.as_bytes()), ("b.csv", tests.as_bytes())];
+        let state = |options: &Options| Results::of(&import_with(&files, options).unwrap()).get("erp").state;
+        let mut options = Options::default();
+        assert_eq!(state(&options), Amber, "{first}");
+        for (role, text) in ["test-recovery-time", "test-result"].into_iter().zip(second.split(',')) {
+            options.values.push((role.into(), text.into(), text.into()));
+        }
+        assert_eq!(state(&options), answered, "{first}");
+    }
+}

@@ -1,10 +1,12 @@
 //! Lets only the latest test of an application count, if several rows have one.
 
+use super::columns::Choices;
 use super::names::key;
 use super::roles::Role;
 use super::sheet::Sheet;
 use crate::cells::dates::Calendar;
 use crate::import::warnings::Warnings;
+use hadr_core::spelling::folded;
 use std::collections::BTreeMap;
 
 const CELLS: [Role; 4] = [Role::TestDate, Role::TestResult, Role::TestRecovery, Role::TestLoss];
@@ -21,8 +23,8 @@ struct Test {
 }
 
 /// Gives all rows of an application the cells of its latest test. Without a date for each test, or with two on the last
-/// day, the rows stay as they are, so that their differences are a question.
-pub(super) fn keep_latest(sheets: &mut [Sheet], warnings: &mut Warnings) {
+/// day, only the user can say which that is.
+pub(super) fn keep_latest(sheets: &mut [Sheet], choices: &Choices, warnings: &mut Warnings) {
     let mut tests: BTreeMap<String, Vec<Test>> = BTreeMap::new();
     for (table, sheet) in sheets.iter().enumerate().filter(|(_, sheet)| sheet.columns.roles().any(Role::is_of_test)) {
         let mut calendar = Calendar::new(None, None).expect("the defaults are valid");
@@ -41,12 +43,11 @@ pub(super) fn keep_latest(sheets: &mut [Sheet], warnings: &mut Warnings) {
             }
         }
     }
-    for mut all in tests.into_values() {
-        all.sort_by(|one, other| one.date.unwrap_or(0.0).total_cmp(&other.date.unwrap_or(0.0)));
-        let (&latest, earlier) = all.split_last().expect("it has a test");
-        if earlier.iter().any(|test| test.date.is_none() || test.date == latest.date) {
+    for mut earlier in tests.into_values() {
+        let Some(position) = latest_by_date(&earlier).or_else(|| ask_for_latest(sheets, &earlier, choices)) else {
             continue;
-        }
+        };
+        let latest = earlier.remove(position);
         let (sheet, row) = (&sheets[latest.table], &sheets[latest.table].rows[latest.row]);
         if !earlier.is_empty() {
             warnings.add("these have several tests, of which only the latest counts", sheet.text(row, Role::Name));
@@ -63,4 +64,54 @@ pub(super) fn keep_latest(sheets: &mut [Sheet], warnings: &mut Warnings) {
             sheet.rows[latest.first_row].set(column, &text);
         }
     }
+}
+
+/// The position of the test that is later than all others.
+fn latest_by_date(tests: &[Test]) -> Option<usize> {
+    let is_before = |one: usize, other: usize| tests[one].date.is_some() && tests[one].date < tests[other].date;
+    let last = (0..tests.len()).reduce(|last, next| if is_before(last, next) { next } else { last })?;
+    (0..tests.len()).all(|other| other == last || is_before(other, last)).then_some(last)
+}
+
+/// Makes each cell that differs from the first test a question, and returns the position of the test that the user has
+/// confirmed. While a question is open, any of the tests may be superseded, so all are emptied.
+fn ask_for_latest(sheets: &mut [Sheet], tests: &[Test], choices: &Choices) -> Option<usize> {
+    let mut confirmed = None;
+    let mut is_open = false;
+    for &role in &CELLS[1..] {
+        let mut first = None;
+        for (position, test) in tests.iter().enumerate() {
+            let sheet = &mut sheets[test.table];
+            let Some(value) = measured(sheet, test.row, role) else { continue };
+            if *first.get_or_insert_with(|| value.clone()) == value {
+                continue;
+            }
+            let suspect = sheet.suspect(&sheet.rows[test.row], role, "differs from an earlier row");
+            if choices.settle(&suspect) {
+                confirmed = Some(position);
+            } else {
+                is_open = true;
+                sheet.rows[test.row].suspects.push(suspect.read_as("the latest test"));
+            }
+        }
+    }
+    if !is_open {
+        return confirmed;
+    }
+    for test in tests {
+        let sheet = &mut sheets[test.table];
+        for role in CELLS {
+            if let Some(column) = sheet.columns.first(role).filter(|_| !sheet.columns.has_variant(role)) {
+                sheet.rows[test.row].set(column, "");
+            }
+        }
+    }
+    None
+}
+
+/// What a test has found, in a form that is the same for `60 min` and `1 h`. An estimate is no test.
+fn measured(sheet: &Sheet, row: usize, role: Role) -> Option<String> {
+    let mut cell = sheet.cell(&sheet.rows[row], role).filter(|_| !sheet.columns.has_variant(role))?;
+    let time = cell.duration().ok().flatten();
+    Some(time.map_or_else(|| folded(cell.text), |time| time.to_string()))
 }

@@ -178,12 +178,15 @@ fn candidates(sheet: &Sheet, context: &Context, choices: &Choices) -> Vec<Candid
 
 /// A joined table adds tests and dependencies, and what the list lacks if it has one row for each application.
 fn may_join(role: Role, sheet: &Sheet, context: &Context) -> bool {
-    let mut names = HashSet::new();
     role.is_of_test()
         || role == Role::TestDate
         || role.is_dependency()
-        || !context.roles.contains(&role.base())
-            && sheet.rows.iter().all(|row| names.insert(sheet.text(row, Role::Name)))
+        || !context.roles.contains(&role.base()) && !repeats_a_name(sheet)
+}
+
+fn repeats_a_name(sheet: &Sheet) -> bool {
+    let mut names = HashSet::new();
+    !sheet.rows.iter().all(|row| names.insert(sheet.text(row, Role::Name)))
 }
 
 /// Whether the rest of the table supports a proposal for a column of times. A test needs a result or a date as a second
@@ -325,10 +328,10 @@ impl<'s> Column<'s> {
     }
 }
 
-/// Whether a joined table has a word for tests in its title or its header.
+/// Whether a table is a log of tests: it is joined or repeats a name, and has a word for tests in its title or header.
 fn is_of_tests(sheet: &Sheet) -> bool {
     let mut texts = sheet.header.iter().map(String::as_str).chain([sheet.file.title()]);
-    sheet.is_joined && texts.any(|text| stems(text).has_any(&[Stem::Outcome, Stem::Test]))
+    (sheet.is_joined || repeats_a_name(sheet)) && texts.any(|text| stems(text).has_any(&[Stem::Outcome, Stem::Test]))
 }
 
 fn is_test_result(text: &str) -> bool {

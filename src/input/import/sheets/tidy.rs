@@ -63,7 +63,7 @@ pub(super) fn tidy(sheets: &mut [Sheet], choices: &Choices, warnings: &mut Warni
     for sheet in sheets.iter_mut().filter(|sheet| sheet.is_list()) {
         descriptions::propose_meanings(sheet, choices);
     }
-    last_tests::keep_latest(sheets, warnings);
+    last_tests::keep_latest(sheets, choices, warnings);
     titles::leave_out(sheets, warnings);
     // Sums replace the sizes, with their remarks.
     doubts::check_cells(sheets, warnings);
