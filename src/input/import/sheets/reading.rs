@@ -252,6 +252,14 @@ impl<'s> Column<'s> {
             None if stems.has(Stem::Date) && is_of_tests(sheet) && self.fits(Role::TestDate, context) => {
                 vec![inferred(Role::TestDate)]
             }
+            // Beside an RPO, a frequency of nothing else is that of the copies.
+            None if stems.has(Stem::Frequency)
+                && stems.are_among(&[Stem::Frequency, Stem::Filler])
+                && has_rpo(sheet, context)
+                && self.fits(Role::CopyInterval, context) =>
+            {
+                vec![inferred(Role::CopyInterval)]
+            }
             None if stems.has_any(&[Stem::Remark, Stem::Test, Stem::Target, Stem::Date]) => Vec::new(),
             None => Vec::from_iter(self.role_by_cells(sheet, context).map(inferred)),
         }
@@ -332,6 +340,11 @@ impl<'s> Column<'s> {
 fn is_of_tests(sheet: &Sheet) -> bool {
     let mut texts = sheet.header.iter().map(String::as_str).chain([sheet.file.title()]);
     (sheet.is_joined || repeats_a_name(sheet)) && texts.any(|text| stems(text).has_any(&[Stem::Outcome, Stem::Test]))
+}
+
+fn has_rpo(sheet: &Sheet, context: &Context) -> bool {
+    let is_rpo = |name: &String| Heading::read(name).is_some_and(|heading| heading.role == Role::Rpo);
+    context.roles.contains(&Role::Rpo) || sheet.header.iter().any(is_rpo)
 }
 
 fn is_test_result(text: &str) -> bool {
