@@ -287,3 +287,10 @@ fn a_bare_frequency_beside_an_rpo_is_proposed_as_that_of_the_copies() {
     assert_eq!(reading("Name,RTO,Fréquence\na,1 h,Toutes les 4 heures"), "name rto -");
     assert_eq!(reading("Name,RPO,Patch frequency\na,1 h,Every 4 weeks"), "name rpo -");
 }
+
+#[test]
+fn a_measured_loss_of_zero_replaces_the_guessed_backup() {
+    let imported = sheet("Name,RPO,Actual RPO\na,0,0");
+    assert_eq!(Results::of(&imported).loss("a"), (Held::Met, 0.0));
+    assert_eq!(doubts(&imported), ["a: `Actual RPO` is taken for the age of the newest copy"]);
+}

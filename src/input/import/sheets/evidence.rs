@@ -147,9 +147,9 @@ fn counts(measured: Span, stated: Option<Span>) -> bool {
 
 /// Returns whether the loss counts.
 fn set_loss(one: &mut Application, Time { value: loss, is_measured, .. }: Time) -> bool {
-    // Only a synchronous replica can promise to lose nothing, whereas one test may do so by chance.
-    if !is_measured && loss.0 == 0.0 && one.protection.is_none() && one.sites.has_recovery_site {
-        (one.protection, one.is_synchronous) = (Some(Protection::Replication), true);
+    // No backup loses nothing. Only a synchronous replica can promise that, whereas one test may do so by chance.
+    if loss.0 == 0.0 && one.protection.is_none() && one.sites.has_recovery_site {
+        (one.protection, one.is_synchronous) = (Some(Protection::Replication), !is_measured);
     }
     if one.protection == Some(Protection::Replication) {
         let lag = if one.is_synchronous { Some(Span(0.0)) } else { one.lag };
