@@ -86,7 +86,7 @@ fn a_question_mark_or_an_open_value_is_a_doubt() {
 #[test]
 fn an_unknown_protection_doubts_only_its_application() {
     for (header, plain, texts) in [
-        ("Backup frequency", "Daily", &["Ad hoc", "Vendor", "2x a day", "Second Sunday"][..]),
+        ("Backup frequency", "Daily", &["Ad hoc", "Vendor", "Several times a day", "Second Sunday"][..]),
         ("Protection", "Backup", &["Veeam nightly", "Acme Vault", "Acme hourly"]),
     ] {
         for text in texts {

@@ -294,3 +294,19 @@ fn a_measured_loss_of_zero_replaces_the_guessed_backup() {
     assert_eq!(Results::of(&imported).loss("a"), (Held::Met, 0.0));
     assert_eq!(doubts(&imported), ["a: `Actual RPO` is taken for the age of the newest copy"]);
 }
+
+#[test]
+fn a_count_in_a_period_divides_it() {
+    let body = |text| super::support::body(&sheet(&format!("Name,RPO,Backup frequency\na,1 h,{text}"))).to_owned();
+    for (text, plain) in [
+        ("Twice daily", "12 h"),
+        ("2x/jour", "12 h"),
+        ("4x/jour", "6 h"),
+        ("Three times a day", "8 h"),
+        ("2 fois par semaine", "4 days"),
+        ("Chaque nuit", "24 h"),
+        ("Continue", "Continuous"),
+    ] {
+        assert_eq!(body(text), body(plain), "{text}");
+    }
+}

@@ -1,6 +1,6 @@
 //! Separates the times in a short text from its other words, so that a reader can account for all of it.
 
-use super::vocabulary::cells::{DAYS, FREQUENCIES, RANGE_MARKS, TIME_WORDS, TimeWord};
+use super::vocabulary::cells::{COUNTS, DAYS, FREQUENCIES, RANGE_MARKS, TIME_WORDS, TimeWord};
 use crate::cells::units::seconds_in;
 use hadr_core::seconds::{DAY, HOUR};
 use hadr_core::value::Span;
@@ -24,7 +24,7 @@ impl Phrase {
             let word = first.to_lowercase();
             let is_every = TIME_WORDS.get(&word) == Some(TimeWord::Every);
             let after_every = if is_every { amount(others).or(one_unit(others)) } else { None };
-            if let Some((period, after)) = after_every {
+            if let Some((period, after)) = after_every.or_else(|| rate(rest)) {
                 phrase.periods.push(period);
                 rest = after;
             } else if let Some((time, after)) = amount(rest) {
@@ -133,6 +133,27 @@ fn amount(tokens: &[String]) -> Option<(Span, &[String])> {
 /// The `hour` of `every hour`.
 fn one_unit(tokens: &[String]) -> Option<(Span, &[String])> {
     let [unit, after @ ..] = tokens else { return None };
-    let unit = if unit.eq_ignore_ascii_case("night") { "day" } else { unit };
+    let unit = if time_word(unit) == Some(TimeWord::Night) { "day" } else { unit };
     Some((Span(seconds_in(unit)?), after))
+}
+
+/// The period of `twice daily`, `4x/jour` or `3 times a week`, and the tokens after it. The copies are taken to be as
+/// evenly spaced as they can be, which is by whole days if they are rarer than daily.
+fn rate(tokens: &[String]) -> Option<(Span, &[String])> {
+    let (count, rest) = match tokens {
+        [number, word, rest @ ..] if time_word(word) == Some(TimeWord::Times) => {
+            (number.parse().ok().or_else(|| COUNTS.get(&number.to_lowercase()))?, rest)
+        }
+        [word, rest @ ..] if time_word(word) == Some(TimeWord::Twice) => (2, rest),
+        _ => return None,
+    };
+    let rest = if time_word(rest.first()?) == Some(TimeWord::Per) { &rest[1..] } else { rest };
+    let in_one_word = frequency(&rest.first()?.to_lowercase()).map(|period| (period, &rest[1..]));
+    let (Span(whole), after) = in_one_word.or_else(|| one_unit(rest)).filter(|_| count > 0)?;
+    let period = whole / f64::from(count);
+    Some((Span(if period > DAY { (period / DAY).ceil() * DAY } else { period }), after))
+}
+
+fn time_word(word: &str) -> Option<TimeWord> {
+    TIME_WORDS.get(&word.to_lowercase())
 }

@@ -48,7 +48,7 @@ pub(in crate::import::sheets) static TIMES: Vocabulary<TimeInWords> = Vocabulary
     (
         TimeInWords::NearlyZero,
         "nearzero, near0, immediate, immediately, instant, realtime, nearrealtime, continuous, continuously, \
-        synchronous",
+        synchronous, kontinuierlich, continu, continue, encontinu, continuo, continua",
     ),
     (TimeInWords::HalfDay, "halfday, halfaday"),
     (TimeInWords::NotMeasured, "nottested, notyettested, nevertested, untested, notmeasured, notknown"),
@@ -91,6 +91,13 @@ pub(in crate::import::sheets) static FREQUENCIES: Vocabulary<f64> = Vocabulary::
     (31.0 * DAY, "monthly, monatlich, monatliche, mensuel, mensuelle, mensual, mensile"),
     (92.0 * DAY, "quarterly"),
     (366.0 * DAY, "yearly, annually"),
+]);
+
+/// As in `three times a day`.
+pub(in crate::import::sheets) static COUNTS: Vocabulary<u16> = Vocabulary::new(&[
+    (2, "two, zwei, deux, dos, due"),
+    (3, "three, drei, trois, tres, tre"),
+    (4, "four, vier, quatre, cuatro, quattro"),
 ]);
 
 /// Monday is 0. A range of days can also be written with their names.
@@ -144,6 +151,10 @@ pub(in crate::import::sheets) const TIER_STEMS: [&str; 2] = ["critical", "import
 #[derive(Clone, Copy, PartialEq)]
 pub(in crate::import::sheets) enum TimeWord {
     Every,
+    Times,
+    Twice,
+    Per,
+    Night,
     Link,
     Working,
     Unit,
@@ -152,6 +163,10 @@ pub(in crate::import::sheets) enum TimeWord {
 
 pub(in crate::import::sheets) static TIME_WORDS: Vocabulary<TimeWord> = Vocabulary::new(&[
     (TimeWord::Every, "every, each, alle, jede, jeden, chaque, les, cada, ogni"),
+    (TimeWord::Times, "x, times, mal, fois, vez, veces, volta, volte"),
+    (TimeWord::Twice, "twice, zweimal"),
+    (TimeWord::Per, "a, an, per, pro, am, par, al, por"),
+    (TimeWord::Night, "night, nacht, nuit, nuits, noche, notte"),
     (TimeWord::Link, "on, to"),
     (TimeWord::Working, "business, working"),
     (TimeWord::Unit, "minute, hour, day, week"),

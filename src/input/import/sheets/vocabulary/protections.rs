@@ -115,7 +115,11 @@ static TERMS: Vocabulary<Term> = Vocabulary::new(&[
     (PointInTime, "pitr, point in time, continuous backup, continuous backups"),
     (Transaction, "transaction, transactions, redo, binary"),
     (Archive, "archive, archives, archiving, archived"),
-    (Continuous, "continuous, continuously, real time, realtime"),
+    (
+        Continuous,
+        "continuous, continuously, real time, realtime, kontinuierlich, continu, continue, en continu, continuo, \
+        continua",
+    ),
     (Asynchronous, "async, asynchronous, asynchronously, asynchron, asynchrone, asíncrona, asincrona"),
     (Synchronous, "synchronous, synchronously, synchron, synchrone, síncrona, sincrona"),
     (Sync, "sync"),
