@@ -310,3 +310,13 @@ fn a_count_in_a_period_divides_it() {
         assert_eq!(body(text), body(plain), "{text}");
     }
 }
+
+#[test]
+fn the_hints_for_two_files_name_the_command_the_files_and_the_roles() {
+    let folder = temp_dir();
+    fs::write(folder.path().join("a.csv"), "Name,RTO,RPO\nerp,2 h,1 h").unwrap();
+    fs::write(folder.path().join("b.csv"), "Name,Actual RTO,Data Loss\nerp,1 h,5 min").unwrap();
+    assert_says(&hadr_in(folder.path(), "run a.csv b.csv").stderr, &["hadr import FILE..."]);
+    let imported = hadr_in(folder.path(), "import a.csv b.csv -o plan.yaml");
+    assert_says(&imported.stderr, &["In `a.csv`:", "In `b.csv`:", "test-data-loss and ignore"]);
+}

@@ -100,7 +100,8 @@ impl Proposal {
     pub fn question(&self, sheets: &[Sheet], values: &[Value], choices: &Choices) -> Vec<String> {
         let mut lines = vec![line(["READ AS", "column (? is proposed)", "first row"])];
         for sheet in sheets {
-            lines.extend((sheets.len() > 1).then(|| format!("In {}:", quote(sheet.file.title()))));
+            let title = if sheet.file.title().is_empty() { sheet.file.name } else { sheet.file.title() };
+            lines.extend((sheets.len() > 1).then(|| format!("In {}:", quote(title))));
             for (column, header) in sheet.header.iter().enumerate() {
                 let role = ROLES.iter().find(|(role, ..)| Some(*role) == sheet.columns.stated_role(column));
                 let role = match (role, sheet.columns.asked.contains(&column)) {
@@ -132,7 +133,9 @@ impl Proposal {
             lines.push(format!("If the reading is right, add: --confirm {}", self.code));
             lines.push(format!("To correct a column, add: {}", shell_option("--column", "ROLE=HEADER")));
         } else {
-            lines.push("Their usual roles are rto, rpo, recovery, test-recovery-time and ignore.".into());
+            lines.push(
+                "Their usual roles are rto, rpo, recovery, test-recovery-time, test-data-loss and ignore.".into(),
+            );
         }
         let open = values.iter().filter(|value| value.problem.is_some() && value.proposal.is_none());
         let open = Vec::from_iter(open.map(|value| format!("{} ({})", value.quoted(), plural(value.count, "row"))));
