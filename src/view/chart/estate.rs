@@ -172,12 +172,14 @@ pub(super) fn gauge(application: &Application, is_of_loss: bool) -> Gauge {
     let Some(target) = target else {
         return Gauge { used: None, result, verb: "no target".into(), limit, color: color(ApplicationState::Grey) };
     };
+    // An application that misses its other target must not look like a pass.
+    let is_ruled_out = target.verdict == Held::Met && concern(application).is_some();
     Gauge {
         used: target.value.zip(target.limit).map(|(value, limit)| share_of(value, limit)),
         result: if is_of_loss && target.value.is_some() { format!("loses {result}") } else { result },
         verb: verb(target).into(),
         limit,
-        color: color(target.state),
+        color: if is_ruled_out { palette::of_verdict(None) } else { color(target.state) },
     }
 }
 

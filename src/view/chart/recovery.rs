@@ -273,7 +273,8 @@ impl Entry<'_> {
         if application.has_failed_test() {
             verdicts.push("failed its test".into());
         }
-        let bar = Bar { verdict: verdicts.join("; "), ..self.bar(report, all) };
+        let has_plain_value = application.loses_too_much() && !application.is_late();
+        let bar = Bar { verdict: verdicts.join("; "), has_plain_value, ..self.bar(report, all) };
         Row { verdict: estate::concern(application), ..Row::new(names::plain(report, application.label()), bar) }
     }
 }

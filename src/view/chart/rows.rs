@@ -61,6 +61,8 @@ pub(super) struct Bar {
     pub value: String,
     pub verdict: String,
     pub color: Option<RGBColor>,
+    /// Whether `color` is that of another figure, so that the value does not take it.
+    pub has_plain_value: bool,
     /// It follows the value, if the first part has no room for its label.
     pub aside: String,
     pub interval: Option<(f64, f64)>,
@@ -346,7 +348,7 @@ impl Layout {
 
     /// The value and the verdict. They are side by side in a low row.
     fn label(self, bar: &Bar) -> Vec<Line> {
-        let color = bar.color.unwrap_or(INK);
+        let color = bar.color.filter(|_| !bar.has_plain_value).unwrap_or(INK);
         let value = Letters { bold: bar.color != Some(SOFT), color, ..self.letters };
         let verdict = Letters { color: bar.color.unwrap_or(SOFT), ..self.small() };
         [(bar.value.clone(), value), (bar.verdict.clone(), verdict)]
