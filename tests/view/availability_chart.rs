@@ -87,7 +87,7 @@ fn the_title_is_about_the_users_design_and_not_a_variant_or_its_predecessor() {
     for report in [&with_variant, &changed] {
         let svg = Svg::new(Chart::new(report, Format::Svg).of("pay").availability(false));
         assert_says(&svg.title(), &["Availability of pay is 99.", "which meets the target of 99.5%"]);
-        assert_says(&svg.words(), &["99.5% allows 44 h", "misses: ", "bank "]);
+        assert_says(&svg.words(), &["99.5% allows 44 h", ", misses", "bank "]);
         // 97% is six times the allowance.
         assert_eq!(svg.shapes("fill=\"#FFFFFF\"").len(), 2, "one bar is broken");
     }
@@ -116,7 +116,7 @@ fn designs_are_to_scale_against_one_line_and_say_what_else_rules_them_out() {
     assert_eq!(svg.title(), "3 of 4 designs meet 99.99%; “5 servers” is enough");
     assert_says(
         &svg.words(),
-        &["99.99% allows 53 min", "4 servers misses “headroom” (100% load, limit 80%)", "99.9% misses: 8.8 h"],
+        &["99.99% allows 53 min", "4 servers misses “headroom” (100% load, limit 80%)", "99.9% 8.8 h, misses"],
     );
 }
 

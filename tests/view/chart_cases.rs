@@ -50,7 +50,7 @@ fn designs_that_an_availability_decides_are_compared_by_it() {
     assert_eq!(svg.title(), "Only “Web pool, database cluster” meets 99.95%; it costs $21,600 a year more");
     assert_says(
         &svg.words(),
-        &["99.95% allows 4.4 h", "$18,000 a year db server 8.", "misses: 9.", "use a default rate"],
+        &["99.95% allows 4.4 h", "$18,000 a year db server 8.", " h, misses", "use a default rate"],
     );
 }
 

@@ -40,7 +40,7 @@ fn all_designs_are_counted_against_the_target_that_one_states() {
     let report = compared(&[["Alpha", "4 h", TARGET], ["Beta", "1 h", ""], ["Gamma", "30 h", ""]]);
     let svg = Svg::new(chart(&report).availability(false));
     assert_says(&svg.title(), &["2 of 3 designs meet 99%"]);
-    assert_eq!(["meets: ", "misses: "].map(|word| svg.words().matches(word).count()), [2, 1]);
+    assert_eq!([", meets", ", misses"].map(|word| svg.words().matches(word).count()), [2, 1]);
     assert_says(&svg.words(), &["Only some designs state 99%"]);
     assert_omits(&svg.words(), &["variant", "· Alpha"]);
     let verdicts = report.comparison.as_ref().unwrap().scorecards().into_iter().map(|card| card.objectives.len());

@@ -2,7 +2,7 @@
 
 use super::examples::{compared, mean_times, pool, with_year};
 use super::row;
-use super::svg::{BLUE, FAIL, GRAY, PIXELS, Svg};
+use super::svg::{BLUE, FAIL, GRAY, PASS, PIXELS, Svg};
 use crate::support::{
     MustReplace, assert_near, assert_omits, assert_says, hadr_in, model, read_text, study_mean_times, temp_dir,
 };
@@ -10,6 +10,7 @@ use hadr::results::{Metric, Row};
 use hadr::view::chart::{Chart, Format};
 use hadr::{Parameter, Report, Study};
 use hadr_results::figure::amount::YEAR;
+use hadr_results::figure::cut_set::{Cause, CauseKind, CutSet};
 
 /// The site is down for 3 h a year. Its rate is stated, and that of the servers is not.
 const PORTAL: &str = "
@@ -89,16 +90,17 @@ fn one_subject_has_its_typical_year_and_its_worst_failure() {
     assert_eq!(svg.title(), "Availability meets 99.95% on average, but not if Leeds fails");
     assert_says(
         &svg.words(),
-        &["down in a typical year", "in 19 years of 20", "one failure 6 h if Leeds fails: once in 2 years"],
+        &["down in a typical year", "in 19 years of 20", "with mean times 6 h if Leeds fails: once in 2 years"],
     );
 }
 
-/// 0.0005046% is known to ±9%, which is ±0.000045%, or else to ±40%, which is ±0.0002%.
+/// At ±9%, 0.0005046% cannot be told from 0.0005%. At ±40%, 0.000546% is known to ±0.0002%.
 #[test]
 fn an_availability_has_only_the_digits_that_its_interval_earns() {
-    for (error, text) in [(0.01, "99.999495%"), (0.09, "99.99949%"), (0.4, "99.9994%")] {
-        let mut report = with_year(pool(5), 5.046e-6);
-        report.rows.last_mut().unwrap().interval = Some((5.046e-6 * (1.0 - error), 5.046e-6 * (1.0 + error)));
+    let cases = [(5.046e-6, 0.005, "99.999495%"), (5.046e-6, 0.09, "~99.9995%"), (5.46e-6, 0.4, "99.9994%")];
+    for (value, error, text) in cases {
+        let mut report = with_year(pool(5), value);
+        report.rows.last_mut().unwrap().interval = Some((value * (1.0 - error), value * (1.0 + error)));
         Svg::new(chart(&report).availability(false)).text(text);
     }
 }
@@ -250,4 +252,64 @@ fn the_changes_begin_with_the_applications_that_are_fixed() {
     let svg = Svg::new(chart(&after).changes(&before, &[]));
     assert_says(&svg.words(), &["app15 before: 10 h 30 min 2 h 30 min meets", "app00 10 h 30 min as before"]);
     assert!(["app13", "app14", "app15", "app00"].map(|name| svg.text(name).y).is_sorted());
+}
+
+/// One server of `db` is the first cause each time. A pool counts whole, and unlisted downtime may be a rival's.
+#[test]
+fn a_largest_cause_is_named_only_if_no_other_can_be_larger() {
+    let is_named = |causes: &[(&str, usize, f64)]| {
+        let mut report = with_year(pool(5), 1e-5);
+        for &(subject, count, share) in causes {
+            let cut_set = Some(CutSet(vec![Cause { kind: CauseKind::Instance, subject: subject.into(), count }]));
+            let because = Some(format!("{count} {subject}"));
+            report.rows.push(Row { because, cut_set, ..row("staff", Metric::Unavailability, share * 1e-5, "1") });
+        }
+        report.rows.push(row("guests", Metric::Unavailability, 1e-2, "1"));
+        Svg::new(chart(&report).availability(false)).words().contains("Largest cause")
+    };
+    assert!(is_named(&[("db", 1, 0.4), ("web", 1, 0.35), ("db", 2, 0.25)]));
+    assert!(!is_named(&[("db", 1, 0.4), ("web", 1, 0.35), ("web", 2, 0.25)]));
+    assert!(!is_named(&[("db", 1, 0.4), ("web", 1, 0.35)]));
+}
+
+/// Three outages of 1 h a year meet 99.9% on average, and each misses the 44 min of its month.
+#[test]
+fn an_sla_without_a_limit_on_its_months_leads_with_those_that_miss() {
+    let text = "{hadr: 1, places: {dc: {failures: {}}}, study: {year: {trials: 50, sampling: plain}},
+        services: {web: {mtbf: 4 months, mttr: {uniform: [59 min, 61 min]}, health_check: none}},
+        users: {staff: {count: 10, enter: web}},
+        objectives: {sla: {availability: {at_least: 99.9%, window: 1 month}}}}";
+    let report = run(text);
+    for picture in [chart(&report).availability(false), chart(&report).summary()] {
+        assert_says(&Svg::new(picture).title(), &["One month in ", "will miss the 99.9% SLA"]);
+    }
+    for picture in [chart(&report).availability(true), chart(&report).objectives()] {
+        assert_says(&Svg::new(picture).title(), &["% of months miss 99.9%"]);
+    }
+}
+
+#[test]
+fn the_table_of_failures_names_the_percentile_of_a_miss() {
+    let report = Study::new(&model(SHOP)).trials(20).without_annual_estimate().run().unwrap();
+    assert_says(&Svg::new(chart(&report).losses()).words(), &["The time of a miss is the 95th percentile"]);
+    assert_omits(&Svg::new(chart(&mean_times(SHOP)).losses()).words(), &["percentile"]);
+}
+
+#[test]
+fn the_title_names_full_service_as_what_is_available() {
+    let mut report = with_year(pool(5), 1e-5);
+    report.rows.push(Row { feature: Some("full service".into()), ..row("staff", Metric::Unavailability, 1e-3, "1") });
+    let title = Svg::new(chart(&report).availability(false)).title();
+    assert_eq!(title, "Availability of full service is 99.9%: 8.8 h a year down or degraded");
+}
+
+#[test]
+fn an_application_in_time_that_loses_too_much_has_no_green_bar_and_no_red_time() {
+    let [before, after] = [2, 1].map(|hours| {
+        list(&format!("Name,RTO,RPO,Recovery,Protection,Backup interval\nerp,8 h,1 h,{hours} h,backup,daily"))
+    });
+    assert!(Svg::new(chart(&after).changes(&before, &[])).shapes(PASS).is_empty());
+    let svg = String::from_utf8(chart(&after).recovery(None).unwrap()).unwrap();
+    let is_red = |words: &str| svg.split("<text").find(|text| text.contains(words)).expect(words).contains(FAIL);
+    assert_eq!(["2 h 30 min", "loses 24 h of data"].map(is_red), [false, true]);
 }

@@ -70,7 +70,7 @@ fn the_availability_chart_draws_the_months_that_miss() {
     let on_the_mean = run(&text.must_replace(", missed_at_most: 10%", ""));
     assert_says(
         &Svg::new(chart(&on_the_mean).availability(false)).words(),
-        &["which may miss the target of 99.9%", "99.9% is missed in 2"],
+        &["will miss the 99.9% SLA", "Open question: how many periods"],
     );
     assert_says(&hadr::view::page(&on_the_mean), &["\"remark\":\"missed in 2"]);
 }

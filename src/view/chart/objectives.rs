@@ -7,6 +7,7 @@ use super::palette::{self, AMBER, GRAY, OCHER};
 use super::request::Chart;
 use super::rows::{Bar, Row, Rows, Unit};
 use super::slide::{BODY, Label, NOTE, Slide};
+use super::subject::open_misses;
 use crate::annual::{data_risk, year};
 use crate::designs::scorecards::SMALL_SAMPLE;
 use crate::failure::effects::judged::is_rough;
@@ -148,6 +149,7 @@ fn title(report: &Report, objectives: &[&Verdict]) -> String {
     let [result, limit] = amounts(report, worst);
     let name = objective_label(report, worst);
     match (same, objectives.len()) {
+        (1, _) if let Some(misses) = open_misses(report, worst) => format!("“{name}” is {state}: {misses}"),
         (1, _) if result.is_empty() => format!("“{name}” is {state}"),
         (1, _) => format!("“{name}” is {state}: {result}, against {limit}"),
         (2, 2) => format!("Both objectives are {state}"),
@@ -189,6 +191,11 @@ fn worst_case(report: &Report, objective: &Verdict) -> Option<String> {
 
 impl Gauge {
     pub fn new(report: &Report, objective: &Verdict, slide: &mut Slide) -> Self {
+        // The annual mean does not decide, and the periods have no limit against which a bar could stand.
+        if let Some(result) = open_misses(report, objective) {
+            let color = palette::of_verdict(Some(objective.verdict));
+            return Self { used: None, result, verb: "no limit is stated".into(), limit: String::new(), color };
+        }
         let [result, limit] = amounts(report, objective);
         // A zero would look like a perfect result, although the failures that decide are not counted.
         let is_open = objective.verdict == Held::Undecided && objective.value == 0.0 && !objective.is_annual();

@@ -1,6 +1,6 @@
 //! Downtime as linear bars that are split by cause, against what the targets allow.
 
-use super::entry::{Cause, Entry};
+use super::entry::{Cause, Entry, largest};
 use crate::chart::limits::Limit;
 use crate::chart::palette::{self, BLUE, GRAY, MUTED, SKY, SLATE};
 use crate::chart::rows::{Bar, Part, ROWS, Row, Rows, Unit};
@@ -128,13 +128,8 @@ pub(super) fn against_targets(report: &Report, entries: &[Entry], slide: &mut Sl
             None => Some(format!("target{target}")),
         };
         bar.value = entry.availability();
-        let words = verdict.into_iter().chain(entry.downtime());
-        // After a target, a time would read as what that allows.
-        bar.verdict = if line.is_some() && target.is_empty() {
-            Vec::from_iter(words).join(": ")
-        } else {
-            Vec::from_iter(words.rev()).join(", ")
-        };
+        // After the verdict, a time would read as the margin, or as what the target allows.
+        bar.verdict = Vec::from_iter(entry.downtime().into_iter().chain(verdict)).join(", ");
         bar.color = entry.verdict().map(|held| palette::of_verdict(Some(held)));
         bar.limit = axis.limit(entry).filter(|_| line.is_none());
         bar.interval = axis.deciding_interval(entry);
@@ -172,11 +167,15 @@ pub(super) fn by_cause(
             from = to;
         }
         bar.parts.push(Part::new(from, total, if from == 0.0 { SLATE } else { GRAY }));
-        if let Some(first) = causes.first().filter(|first| first.share >= LEAST_PART) {
+        if let Some(first) = largest(&causes).filter(|first| first.share >= LEAST_PART) {
             bar.aside = format!("{} {}", if first.share > 0.5 { "mostly" } else { "largest cause:" }, first.label());
         }
         let row = Row::new(entry.name.clone(), bar);
         rows.push(Row { details: entry.details.clone(), is_bold: entry.is_bold, verdict: entry.verdict(), ..row });
+    }
+    // A color of the legend that a bar lacks would otherwise read as a cause that it does not have.
+    if slide.legend.len() > 2 {
+        slide.cautions.push("gray is all but the two largest causes of a bar".into());
     }
     slide.legend.push((GRAY, "other causes".into()));
     Rows { longest, ..Rows::new(rows, axis.unit()) }

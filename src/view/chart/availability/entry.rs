@@ -42,6 +42,8 @@ pub(in crate::chart) struct Cause {
     pub share: f64,
     /// Whether its rate is a default, while others are stated.
     pub is_default: bool,
+    /// The service, if only its servers fail, however many.
+    pool: Option<String>,
 }
 
 impl Cause {
@@ -114,6 +116,7 @@ impl<'a> Entry<'a> {
         let Figure { value, interval, .. } = self.figure;
         match self.limit() {
             Some(limit) if value > limit => beside(Metric::Unavailability, "1", value, limit),
+            None if let Some(near) = indistinct_target(&self.figure) => format!("~{}", availability(near)),
             limit => match within_precision(&self.figure) {
                 Some(rounded) if limit.is_none_or(|limit| rounded <= limit) => availability(rounded),
                 _ => yearly(value, interval).availability,
@@ -169,11 +172,13 @@ impl<'a> Entry<'a> {
                     name: names::cause(report, cut_set),
                     share: row.value / self.figure.value,
                     is_default: self.basis().is_some_and(|basis| has_default_rate(basis, cut_set, row.value)),
+                    pool: pool_of(cut_set),
                 },
                 None => Cause {
                     name: names::stored_cause(report, &report.cause_label(row)),
                     share: row.value / self.figure.value,
                     is_default: false,
+                    pool: None,
                 },
             });
         }
@@ -185,6 +190,39 @@ impl<'a> Entry<'a> {
         causes.sort_by(|a, b| b.share.total_cmp(&a.share));
         causes
     }
+}
+
+fn pool_of(CutSet(causes): &CutSet) -> Option<String> {
+    match &causes[..] {
+        [only] if only.kind == CauseKind::Instance => Some(only.subject.clone()),
+        _ => None,
+    }
+}
+
+/// The first of these ranked causes, if no other can be larger. The failures of one and of several servers of a pool
+/// count together, and the downtime that is not listed may belong to any rival.
+pub(super) fn largest(causes: &[Cause]) -> Option<&Cause> {
+    let (first, others) = causes.split_first()?;
+    let is_same_pool = |a: &Cause, b: &Cause| a.pool.is_some() && a.pool == b.pool;
+    let whole = |cause: &Cause| match cause.pool {
+        Some(_) => causes.iter().filter(|other| is_same_pool(cause, other)).map(|other| other.share).sum(),
+        None => cause.share,
+    };
+    let rival = others.iter().filter(|other| !is_same_pool(first, other)).map(whole).fold(0.0, f64::max);
+    let unlisted = 1.0 - causes.iter().map(|cause| cause.share).sum::<f64>();
+    (whole(first) > rival + unlisted.max(0.0)).then_some(first)
+}
+
+/// The unavailability of a common target, if the usual two digits round to it and the interval includes it.
+fn indistinct_target(figure: &Figure) -> Option<f64> {
+    let [value, low, _] = figure.extent();
+    if value <= 0.0 {
+        return None;
+    }
+    let usual = (1 - magnitude(100.0 * value)).max(0);
+    let step = 10_f64.powi(-2 - usual);
+    let rounded = (value / step).round() * step;
+    (availability_decimals(value, usual) > usual && low <= rounded).then_some(rounded)
 }
 
 /// An unavailability whose last digit is the first of its error. None if the usual text has no more digits than that.
@@ -219,7 +257,8 @@ pub(in crate::chart) fn causes_of_verdict(report: &Report, objective: &Verdict) 
         };
         let rates = objective.basis.as_ref().zip(term.cut_set.as_ref());
         let is_default = rates.is_some_and(|(basis, cut_set)| has_default_rate(basis, cut_set, term.value));
-        causes.push(Cause { name, share: term.value / objective.value, is_default });
+        let pool = term.cut_set.as_ref().and_then(pool_of);
+        causes.push(Cause { name, share: term.value / objective.value, is_default, pool });
     }
     causes
 }

@@ -13,7 +13,7 @@ use super::names;
 use super::request::Chart;
 use super::rows::{self, Rows, Unit};
 use super::slide::Slide;
-use super::subject::NO_YEAR;
+use super::subject::{NO_YEAR, open_contract};
 use crate::annual::year;
 use crate::format::terms;
 use crate::outline::sensitivity_of;
@@ -56,13 +56,19 @@ impl<'a> Chart<'a> {
         if is_by_feature {
             entries = entry::by_feature(entries);
         }
+        if !full
+            && let [Entry { objective: Some(objective), .. }] = &entries[..]
+            && let Some(picture) = open_contract(report, objective).and_then(|open| self.missed_periods(open))
+        {
+            return picture;
+        }
         let whose = match &entries[..] {
             [only] => self.whose(only),
             _ if is_by_feature && has_groups => ", for the worst user group".into(),
             _ => String::new(),
         };
         let mut slide = self.annual_slide(String::new(), &about(&entries, &whose), &entries[0].figure);
-        title::of_design(&entries, &entries[0], &mut slide);
+        title::of_design(report, &entries, &entries[0], &mut slide);
         let shown = Vec::from_iter(entries.iter().filter_map(|entry| Some(&*entry.objective.as_ref()?.name)));
         slide.alert_design(report, &shown);
         slide.notes.extend(self.contract_note());
@@ -202,7 +208,7 @@ impl<'a> Chart<'a> {
             let own = &designs[own_design(report, &designs)].title;
             entries.iter_mut().for_each(|entry| entry.is_bold = entry.name == *own);
             let Some(own) = entries.iter().find(|entry| entry.is_bold) else { return Ok(None) };
-            title::of_design(std::slice::from_ref(own), own, &mut slide);
+            title::of_design(report, std::slice::from_ref(own), own, &mut slide);
             slide.alert_questions(report, report.objectives.iter());
         }
         let lacking = designs.iter().zip(&series.points).filter(|(_, point)| point.is_none());

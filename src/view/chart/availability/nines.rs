@@ -1,7 +1,7 @@
 //! Availabilities that differ by orders of magnitude: a dot for each on a scale of nines, joined to its own target.
 
 use super::bars::LEAST_PART;
-use super::entry::Entry;
+use super::entry::{Entry, largest};
 use crate::chart::Format;
 use crate::chart::letters::{INK, Letters, SOFT};
 use crate::chart::palette::{self, GRAY, GRID};
@@ -65,7 +65,7 @@ pub(super) fn render(report: &Report, entries: &[Entry], mut slide: Slide, forma
     let (mut draft, body) = slide.blank();
     let paper = draft.paper();
     let causes = Vec::from_iter(entries.iter().map(|entry| {
-        entry.causes(report).first().filter(|first| first.share >= LEAST_PART).map_or_default(|first| first.label())
+        largest(&entry.causes(report)).filter(|first| first.share >= LEAST_PART).map_or_default(|first| first.label())
     }));
     let name = Letters { size: 18.0, ..BOLD };
     let details = entries.iter().flat_map(|entry| &entry.details).map(|detail| NOTE.width(&detail.text));

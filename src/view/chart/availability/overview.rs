@@ -49,7 +49,7 @@ pub(super) fn render(report: &Report, entry: &Entry, mut slide: Slide, format: F
         }
         shown.push(KeyFigure {
             value: Label { text: time(worst.seconds), color: VIOLET },
-            name: "longest outage of one failure".into(),
+            name: "longest outage, with mean times".into(),
             details: vec![Label::plain(format!("{}: {}", worst.occasion, how_often(worst.per_year, 2)))],
         });
     }

@@ -1,27 +1,34 @@
 //! The findings of the charts of annual downtime.
 
 use super::bars;
-use super::entry::{Cause, Entry};
+use super::entry::{Cause, Entry, scope};
 use crate::chart::contender::Contender;
 use crate::chart::palette;
 use crate::chart::slide::Slide;
+use crate::chart::subject::open_misses;
 use crate::designs::scorecards::cost;
 use crate::format::terms::{self, capitalized};
 use hadr_core::value::Share;
-use hadr_results::Held;
+use hadr_results::{FULL_SERVICE, Held, Report};
 
 /// Sets the title for the rows of one design, of which `worst` matters most.
-pub(super) fn of_design(entries: &[Entry], worst: &Entry, slide: &mut Slide) {
+pub(super) fn of_design(report: &Report, entries: &[Entry], worst: &Entry, slide: &mut Slide) {
     let of = if entries.len() > 1 {
-        format!(" of {}", worst.name)
+        format!(" of {}", subject(report, entries, worst))
     } else {
         worst.figure.id.measure.feature.iter().map(|feature| format!(" of {feature}")).collect()
     };
     let availability = worst.availability();
     let finding = match (worst.verdict().zip(worst.limit()), worst.downtime()) {
+        _ if let Some(misses) = worst.objective.as_ref().and_then(|one| open_misses(report, one)) => {
+            format!("{}, although the mean availability{of} is {availability}", capitalized(&misses))
+        }
         (Some((held, limit)), _) => {
             let verb = slide.verb(held, worst.is_conditional);
             format!("Availability{of} is {availability}, which {verb} the target of {}", Share(1.0 - limit))
+        }
+        (None, Some(time)) if worst.feature() == Some(FULL_SERVICE) => {
+            format!("Availability{of} is {availability}: {time} a year {}", terms::feature(FULL_SERVICE))
         }
         (None, Some(downtime)) => format!("Availability{of} is {availability}: {downtime} of downtime a year"),
         (None, None) => format!("Availability{of} is {availability}"),
@@ -34,26 +41,38 @@ pub(super) fn of_design(entries: &[Entry], worst: &Entry, slide: &mut Slide) {
         missed => slide.extend_title(&format!("{missed} more miss")),
     };
     if entries.len() > 1 && worst.verdict() == Some(Held::Met) {
-        of_passes(entries, slide);
+        of_passes(report, entries, slide);
     }
 }
 
+/// The name of a row as a noun. "Down or degraded" names the downtime, and not what is available.
+fn subject(report: &Report, entries: &[Entry], entry: &Entry) -> String {
+    if entry.feature() != Some(FULL_SERVICE) {
+        return entry.name.clone();
+    }
+    let id = &entry.figure.id;
+    let group = id.of.as_ref().filter(|_| entries.iter().any(|other| other.figure.id.of != id.of));
+    let group = group.map_or_default(|group| format!(" for {}", report.titled(group)));
+    format!("{FULL_SERVICE}{group}{}", scope(&id.measure))
+}
+
 /// Sets the title for rows whose targets are all met. It must not hide a row without a target that has more downtime.
-fn of_passes(entries: &[Entry], slide: &mut Slide) {
+fn of_passes(report: &Report, entries: &[Entry], slide: &mut Slide) {
+    let name = |entry: &Entry| subject(report, entries, entry);
     let passing = Vec::from_iter(entries.iter().filter(|entry| entry.verdict().is_some()));
     let is_conditional = passing.iter().any(|entry| entry.is_conditional);
     let verb = slide.verb(Held::Met, is_conditional);
     let mark = if is_conditional { "*" } else { "" };
     let mut title = match passing[..] {
-        [only] => format!("Availability of {} {verb} its target", only.name),
-        [one, other] => capitalized(&format!("{} and {} meet{mark} their targets", one.name, other.name)),
+        [only] => format!("Availability of {} {verb} its target", name(only)),
+        [one, other] => capitalized(&format!("{} and {} meet{mark} their targets", name(one), name(other))),
         _ => format!("All {} availabilities with a target meet{mark} it", passing.len()),
     };
     let worst = entries.iter().min_by(|a, b| b.figure.value.total_cmp(&a.figure.value));
     if let Some(worst) = worst.filter(|worst| worst.verdict().is_none()) {
         title += &match worst.downtime() {
-            Some(downtime) => format!("; downtime of {} is {downtime} a year", worst.name),
-            None => format!("; that of {} is {}", worst.name, worst.availability()),
+            Some(downtime) => format!("; downtime of {} is {downtime} a year", name(worst)),
+            None => format!("; that of {} is {}", name(worst), worst.availability()),
         };
     }
     slide.set_title(title);

@@ -10,11 +10,13 @@ use super::paper::At;
 use super::request::Chart;
 use super::rows::positions;
 use super::slide::{BODY, Frame, Label, NOTE, Slide};
+use super::subject::open_contract;
 use crate::failure::effects::{EffectRow, Effects, headings};
+use crate::objective::reason_lines::judged_percentile;
 use hadr_core::phrase::some_of;
 use hadr_results::effect::{LoadTakeover, Receiver, summarize_failures};
 use hadr_results::estate::{is_estate, is_list};
-use hadr_results::{Kind, Metric, Report};
+use hadr_results::{Held, Kind, Metric, Report};
 use picture::Row;
 
 /// The most sentences below a row.
@@ -49,6 +51,11 @@ impl Chart<'_> {
     /// The `summary` of a scenario that is no list: its objectives, and below them the finding of `losses`.
     pub(super) fn objectives_and_failures(&self) -> Result<Vec<u8>, String> {
         let report = self.report;
+        if let [only] = &report.objectives[..]
+            && let Some(picture) = open_contract(report, only).and_then(|open| self.missed_periods(open))
+        {
+            return picture;
+        }
         let summaries = summarize_failures(report);
         if summaries.is_empty() {
             return self.objectives();
@@ -72,6 +79,7 @@ impl Chart<'_> {
         effects.rows.append(&mut effects.hidden);
         slide.noun = "failure";
         slide.cautions.push(effects.method());
+        slide.cautions.extend(percentiles(&effects));
         slide.explain_rates(report);
         let judged = effects.rows.iter().flat_map(|row| &row.judgments);
         slide.alert_objectives(report, &Vec::from_iter(judged.map(|judged| &*judged.objective.name)));
@@ -102,6 +110,17 @@ impl Chart<'_> {
             return draft.picture(self.format);
         }
     }
+}
+
+/// Names the statistic of the misses, if their figures are not those with mean times.
+fn percentiles(effects: &Effects) -> Option<String> {
+    let judged = effects.rows.iter().flat_map(|row| &row.judgments);
+    let unmet = judged.filter(|judged| judged.verdict != Held::Met).map(|judged| judged.objective);
+    let sampled = unmet.filter(|objective| objective.failures.iter().any(|case| case.value != case.mean_times));
+    let mut names = Vec::from_iter(sampled.filter_map(judged_percentile));
+    names.sort();
+    names.dedup();
+    (!names.is_empty()).then(|| format!("the time of a miss is the {}", names.join(" or ")))
 }
 
 /// Leaves out what matters least. Returns whether there was anything.
