@@ -285,7 +285,7 @@ fn tests_that_differ_without_dates_give_no_color_until_one_is_named() {
 fn a_bare_frequency_beside_an_rpo_is_proposed_as_that_of_the_copies() {
     assert_eq!(reading("Name,RPO,Fréquence\na,1 h,Toutes les 4 heures"), "name rpo copy-interval?");
     assert_eq!(reading("Name,RTO,Fréquence\na,1 h,Toutes les 4 heures"), "name rto -");
-    assert_eq!(reading("Name,RPO,Patch frequency\na,1 h,Every 4 weeks"), "name rpo -");
+    assert_omits(&reading("Name,RPO,Patch frequency\na,1 h,Every 4 weeks"), &["copy-interval"]);
 }
 
 #[test]

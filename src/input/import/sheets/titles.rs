@@ -67,11 +67,13 @@ pub(super) fn leave_out(sheets: &mut [Sheet], warnings: &mut Warnings) {
     }
 }
 
-/// A formula without a value only looks empty.
+/// A formula without a value only looks empty, and so does a cell of a test that does not count.
 fn has_only_name(sheet: &Sheet, row: &Row) -> bool {
     let name = sheet.columns.first(Role::Name);
     let is_empty = |column: usize| {
-        cell(&row.cells, column).is_empty() && !sheet.file.flags(row.at, column).iter().any(|f| f.is_uncalculated())
+        cell(&row.cells, column).is_empty()
+            && row.written(column).is_empty()
+            && !sheet.file.flags(row.at, column).iter().any(|f| f.is_uncalculated())
     };
     (0..sheet.header.len()).all(|column| Some(column) == name || is_empty(column))
 }
