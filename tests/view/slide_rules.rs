@@ -94,13 +94,12 @@ fn one_subject_has_its_typical_year_and_its_worst_failure() {
     );
 }
 
-/// At ±9%, 0.0005046% cannot be told from 0.0005%. At ±40%, 0.000546% is known to ±0.0002%.
+/// 0.0005046% is known to ±9%, which is ±0.000045%, or else to ±40%, which is ±0.0002%.
 #[test]
 fn an_availability_has_only_the_digits_that_its_interval_earns() {
-    let cases = [(5.046e-6, 0.005, "99.999495%"), (5.046e-6, 0.09, "~99.9995%"), (5.46e-6, 0.4, "99.9994%")];
-    for (value, error, text) in cases {
-        let mut report = with_year(pool(5), value);
-        report.rows.last_mut().unwrap().interval = Some((value * (1.0 - error), value * (1.0 + error)));
+    for (error, text) in [(0.01, "99.999495%"), (0.09, "99.99949%"), (0.4, "99.9994%")] {
+        let mut report = with_year(pool(5), 5.046e-6);
+        report.rows.last_mut().unwrap().interval = Some((5.046e-6 * (1.0 - error), 5.046e-6 * (1.0 + error)));
         Svg::new(chart(&report).availability(false)).text(text);
     }
 }
@@ -295,9 +294,21 @@ fn the_table_of_failures_names_the_percentile_of_a_miss() {
     assert_omits(&Svg::new(chart(&mean_times(SHOP)).losses()).words(), &["percentile"]);
 }
 
+/// 0.0101% ± 3% includes 0.01%, and ± 0.5% does not.
+#[test]
+fn an_availability_without_a_target_is_about_the_common_one_in_its_interval() {
+    for (error, text) in [(0.03, "~99.99%"), (0.005, "99.9899%")] {
+        let mut report = with_year(pool(5), 1.01e-4);
+        report.objectives.clear();
+        report.rows.last_mut().unwrap().interval = Some((1.01e-4 * (1.0 - error), 1.01e-4 * (1.0 + error)));
+        Svg::new(chart(&report).availability(false)).text(text);
+    }
+}
+
 #[test]
 fn the_title_names_full_service_as_what_is_available() {
     let mut report = with_year(pool(5), 1e-5);
+    report.objectives.clear();
     report.rows.push(Row { feature: Some("full service".into()), ..row("staff", Metric::Unavailability, 1e-3, "1") });
     let title = Svg::new(chart(&report).availability(false)).title();
     assert_eq!(title, "Availability of full service is 99.9%: 8.8 h a year down or degraded");

@@ -174,11 +174,15 @@ pub(super) fn by_cause(
         rows.push(Row { details: entry.details.clone(), is_bold: entry.is_bold, verdict: entry.verdict(), ..row });
     }
     // A color of the legend that a bar lacks would otherwise read as a cause that it does not have.
-    if slide.legend.len() > 2 {
-        slide.cautions.push("gray is all but the two largest causes of a bar".into());
-    }
-    slide.legend.push((GRAY, "other causes".into()));
+    let rest = if slide.legend.len() > 2 { "all but a bar's two largest causes" } else { "other causes" };
+    let has_room = legend_width(slide) + TEXT.width(rest) <= 0.78 * BODY.width();
+    slide.legend.push((GRAY, if has_room { rest } else { "other causes" }.into()));
     Rows { longest, ..Rows::new(rows, axis.unit()) }
+}
+
+/// In pixels, of the names alone.
+fn legend_width(slide: &Slide) -> f64 {
+    slide.legend.iter().map(|(_, name)| TEXT.width(name)).sum()
 }
 
 /// The color of a cause in the legend, to which it is added. None if the legend is full.
@@ -187,8 +191,7 @@ fn color_of(cause: &str, slide: &mut Slide) -> Option<RGBColor> {
         return Some(*color);
     }
     let color = *COLORS.get(slide.legend.len())?;
-    let width: f64 = slide.legend.iter().map(|(_, name)| TEXT.width(name)).sum();
-    if width + TEXT.width(cause) > 0.7 * BODY.width() {
+    if legend_width(slide) + TEXT.width(cause) > 0.7 * BODY.width() {
         return None;
     }
     slide.legend.push((color, cause.into()));
