@@ -96,7 +96,9 @@ fn growth_ends_the_headroom_of_an_rto() {
 #[ignore = "slow: run with --include-ignored"]
 fn sensitivity_varies_the_size_and_the_throughput() {
     let directory = temp_dir();
-    let text = format!("{RESTORED}study: {{incidents: {{trials: 1}}, year: {{trials: 1}}}}");
+    // At the limit, the operator's default times would be open questions.
+    let people = "people: {on-call: {notice: 5 min, decide: 10 min}}";
+    let text = format!("{RESTORED}{people}\nstudy: {{incidents: {{trials: 1}}, year: {{trials: 1}}}}");
     std::fs::write(directory.path().join("db.yaml"), text).unwrap();
     // Without this answer, the clock could start an hour earlier, and 8.25 h would be inconclusive.
     let answer = "objectives.same day.rto.accepts=undetected_corruption";

@@ -105,7 +105,8 @@ fn each_user_group_is_paid_the_lowest_tier_that_applies() {
 #[ignore = "slow: run with --include-ignored"]
 fn credits_pay_for_a_second_server_only_if_it_costs_less() {
     for (price, winner) in [("$4000", "pair"), ("$10000", "baseline")] {
-        let text = with_terms(CREDITS).must_replace("app: {", &format!("app: {{cost_each: {price}/year, "));
+        let terms = format!("missed_at_most: 12%, {CREDITS}");
+        let text = with_terms(&terms).must_replace("app: {", &format!("app: {{cost_each: {price}/year, "));
         let model = model(&(text + "what_if: {pair: {services: {app: {instances: 2}}}}"));
         for report in [Study::new(&model).trials(1).run(), Study::new(&model).trials(1).optimize(&[])] {
             assert_says(

@@ -1,7 +1,7 @@
 //! Objectives that are met only by a favorable reading of the file.
 
 use super::{conditions, judge};
-use crate::support::{assert_says, hadr, read_text, run_with};
+use crate::support::{RunOptions, assert_says, hadr, read, read_text, run, run_with};
 use hadr::results::Held;
 
 fn fixture(name: &str) -> String {
@@ -56,7 +56,10 @@ fn a_start_that_replaces_that_of_the_scheduler_says_so() {
 #[test]
 #[ignore = "slow: run with --include-ignored"]
 fn overlapping_starts_that_decide_an_availability_are_a_question() {
-    let verdict = |settings: &[&str]| run_with(&fixture("guests-in-order"), settings).objectives.swap_remove(0);
+    let verdict = |settings: &[&str]| {
+        let design = read(&fixture("guests-in-order"), settings).designs.remove(0);
+        run(&design, &RunOptions::default()).objectives.remove(0)
+    };
     let asked = verdict(&[]);
     assert_eq!(Vec::from_iter(asked.open_questions().map(|question| &question.kind)), ["overlapping_starts"]);
     assert_eq!(verdict(&["objectives.up.availability=99.95%"]).verdict, Held::Met);
