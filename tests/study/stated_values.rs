@@ -1,6 +1,6 @@
 //! A stated value counts, or withholds the pass that it could reverse.
 
-use crate::support::{RunOptions, assert_says, read, run, run_failures};
+use crate::support::{MustReplace, RunOptions, assert_says, read, run, run_failures};
 use hadr::Report;
 use hadr::results::Held;
 
@@ -199,5 +199,8 @@ fn the_annual_estimate_counts_unflushed_writes() {
     assert_annual(&[]);
     let total = "objectives.all={total_loss: once in 10 years}";
     assert_annual(&["services.db.failover.flush_every=never", "objectives.losses=null", total]);
-    assert_eq!(with_year(FLUSH, &["services.db.failover.flush_every=1 s"]).objectives[0].verdict, Held::Met);
+    // A pass also needs to know that the site is never destroyed.
+    let intact = FLUSH
+        .must_replace("{mtbf: 1 year, mttr: 1 h}", "{failures: {outage: {mtbf: 1 year, mttr: 1 h, destroys: false}}}");
+    assert_eq!(with_year(&intact, &["services.db.failover.flush_every=1 s"]).objectives[0].verdict, Held::Met);
 }

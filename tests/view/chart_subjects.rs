@@ -147,5 +147,5 @@ fn a_percentile_of_a_small_sample_is_marked_in_every_view() {
 fn the_timeline_of_an_estate_shows_its_outage() {
     let report = mean_times(&read_text("scenarios/application-estate.yaml"));
     let words = Svg::new(chart(&report).timeline(None)).words();
-    assert_says(&words, &["user groups down", "service down"]);
+    assert_says(&words, &["3 user groups down until 4.3 h", "2 user groups still down until 8.3 h"]);
 }

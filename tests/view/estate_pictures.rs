@@ -43,13 +43,10 @@ fn every_picture_of_25_imported_applications_has_letters_of_10_points() {
     let [map, needs, recovery] =
         [chart.diagram(None, false), chart.of("ERP").diagram(None, false), chart.recovery(None)].map(Svg::new);
     assert!(!map.0.contains("<polyline"));
-    assert_says(
-        &map.words(),
-        &["tier 0", "replica in Reading", "Payroll loses 24 h, RPO 4 h backup in Reading AT RISK"],
-    );
+    assert_says(&map.words(), &["tier 0", "replica in Reading", "Payroll loses 24 h, RPO 4 h backup in Reading FAIL"]);
     assert_says(&needs.words(), &["ERP needs 2 other services", "SQL Server cluster", "Active Directory"]);
     assert_omits(&needs.words(), &["Payroll", "Warehouse"]);
-    assert_says(&recovery.words(), &["Payroll", "may lose 24 h", "more applications not shown"]);
+    assert_says(&recovery.words(), &["Payroll", "loses 24 h", "more applications not shown"]);
 
     let mut all = vec![map, recovery];
     let others = [chart.changes(&report, &[]), chart.objectives(), chart.losses(), chart.timeline(None)];
