@@ -406,7 +406,7 @@ pub(super) fn explain(model: &Model, objective: &str) -> ExplainedObjective {
 }
 
 /// Each search runs once, since some fixtures are also the subject of a test of their own.
-pub fn first_fix(text: &str, variant: &str, objective: &str) -> Option<Fix> {
+fn first_fix(text: &str, variant: &str, objective: &str) -> Option<Fix> {
     type Search = Arc<OnceLock<Option<Fix>>>;
     static SEARCHES: Mutex<BTreeMap<[String; 3], Search>> = Mutex::new(BTreeMap::new());
     let key = [text, variant, objective].map(String::from);

@@ -8,6 +8,7 @@ use crate::format::style::TextStyle;
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
 use hadr_core::phrase::{one_line, plural};
+use hadr_results::effect::GROUPS;
 use hadr_results::estate::is_list;
 use hadr_results::failure::overload::{OVERLOAD_THRESHOLD, PoolOverload};
 use hadr_results::failure::redistribution::HostUtilization;
@@ -100,6 +101,7 @@ pub(crate) fn amount(load: f64, unit: &str) -> String {
     match (&*count(load), unit) {
         ("1", "instances") => "1 guest".into(),
         ("1", "users") => "1 user".into(),
+        ("1", GROUPS) => "1 user group".into(),
         (load, "instances") => format!("{load} guests"),
         (load, _) => format!("{load} {unit}"),
     }

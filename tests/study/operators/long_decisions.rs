@@ -1,6 +1,6 @@
 //! A long `decide` includes the noticing, unless the file states a `notice`.
 
-use crate::study::fixes::first_fix;
+use crate::study::fixes::assert_fix;
 use crate::support::{MustReplace, baseline, model, read, read_text, run_mean_times, run_with};
 use hadr::Study;
 use hadr::results::Held;
@@ -84,11 +84,6 @@ fn a_fix_looks_below_the_range_in_which_a_shorter_decision_gains_nothing() {
     for old in ["14 min", "1 h"] {
         let text = with_person(&format!("decide: {old}")).must_replace("rto: 30 min", "rto: 18 min");
         let settings = format!("people.dba.decide=5 min; guessed.\"people.dba.decide\".was={old}");
-        let fix = first_fix(&text, "", "back").expect("a fix");
-        assert_eq!(Vec::from_iter(fix.settings.iter().map(ToString::to_string)).join("; "), settings);
-        // The fix leaves no margin, so the default notice becomes a question.
-        let verdict = run_with(&text, &["people.dba.decide=5 min"]).objectives.remove(0);
-        assert_eq!(verdict.value, 18.0 * MINUTE);
-        assert_eq!(Vec::from_iter(verdict.open_questions().map(|question| &question.key)), ["people.dba.notice"]);
+        assert_fix(&text, "", "back", &settings);
     }
 }
