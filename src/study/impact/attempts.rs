@@ -67,11 +67,12 @@ impl AttemptLog {
     /// Returns the attempt at a position, together with the earlier attempts that have failed.
     fn failures_up_to(&self, last: usize) -> AttemptSet {
         let mut failed = AttemptSet::default();
-        for position in 0..=last {
-            if position == last || self.attempts[position].has_failed {
+        for (position, attempt) in self.attempts[..last].iter().enumerate() {
+            if attempt.has_failed {
                 failed.insert(position);
             }
         }
+        failed.insert(last);
         failed
     }
 }

@@ -105,10 +105,9 @@ pub(super) fn read(sheet: &mut Sheet, context: &Context, choices: &Choices) {
                 || fit == Fit::Known && (holder.heading.rank == heading.rank || role.base().is_of_test());
             settled.extend(is_decided.then_some(column));
             continue;
-        } else if fit > Fit::Known && sheet.is_joined && !may_join(role, sheet, context) {
-            settled.extend((fit == Fit::Tolerance).then_some(column));
-            continue;
-        } else if matches!(fit, Fit::Tolerance | Fit::Unclear) && context.roles.contains(&role) {
+        } else if (fit > Fit::Known && sheet.is_joined && !may_join(role, sheet, context))
+            || (matches!(fit, Fit::Tolerance | Fit::Unclear) && context.roles.contains(&role))
+        {
             settled.extend((fit == Fit::Tolerance).then_some(column));
             continue;
         } else if fit > Fit::Known && !has_standing(heading, header, &candidates, context) {
