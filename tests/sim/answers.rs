@@ -410,8 +410,9 @@ fn find(report: &Report, system: &System, case: &str, subject: &str, metric: &st
         if !applies(report, system, metric, subject, None) {
             return Found::UnknownName;
         }
-        let finding = report.findings.iter().find(|finding| finding.text.starts_with(&format!("{subject}: ")));
-        return Found::Word(finding.map_or("nothing", |finding| &*finding.key).into());
+        let verdict = report.objectives.iter().find(|verdict| verdict.name == subject).expect("the objective exists");
+        let question = verdict.open_questions().find(|question| question.kind == "assumed_time");
+        return Found::Word(question.map_or("nothing", |question| &*question.key).into());
     }
     if case == "objective" {
         let verdict = report.objectives.iter().find(|verdict| verdict.name == subject).expect("the objective exists");

@@ -108,7 +108,7 @@ fn a_variant_that_asks_less_is_no_fix() {
     ];
     for (text, objective, variant) in cases {
         let model = model(&format!("{text}what_if: {{easier: {variant}}}"));
-        assert_eq!(verdict(&model.variant("easier").unwrap(), objective), Held::Met, "{variant}");
+        assert_eq!(judge(&model.variant("easier").unwrap(), objective).verdict, Held::Met, "{variant}");
         assert_eq!(explain(&model, objective).fixes[0].variant, None, "{variant}");
     }
 }
@@ -414,7 +414,8 @@ fn first_fix(text: &str, variant: &str, objective: &str) -> Option<Fix> {
     search.get_or_init(|| explain(&model(text).variant(variant).unwrap(), objective).fixes.into_iter().next()).clone()
 }
 
-/// Checks the settings of the first fix, and that the text with its diff meets the objective.
+/// Checks the settings of the first fix, and that the text with its diff meets the objective. A fix without a margin
+/// leaves questions on default times, which it must announce, and which are then confirmed.
 #[track_caller]
 pub(super) fn assert_fix(text: &str, variant: &str, objective: &str, expected: &str) -> Fix {
     let fix = first_fix(text, variant, objective).unwrap_or_else(|| panic!("no fix of {objective} in:\n{text}"));
@@ -428,16 +429,26 @@ pub(super) fn assert_fix(text: &str, variant: &str, objective: &str, expected: &
         assert_eq!(removed, hunk.removed);
     }
     let edited = lines.join("\n");
-    assert_eq!(verdict(&model(&edited).variant(variant).unwrap(), objective), Held::Met, "{edited}");
+    let mut fixed = model(&edited).variant(variant).unwrap();
+    let mut judged = judge(&fixed, objective);
+    if judged.verdict == Held::Undecided {
+        assert!(fix.objectives.iter().any(|one| one.name == objective && one.verdict == Held::Undecided), "{edited}");
+        for question in judged.open_questions() {
+            assert_eq!(question.kind, "assumed_time", "{edited}");
+            fixed = fixed.set(&question.answers[0].path, &question.answers[0].value).unwrap();
+        }
+        judged = judge(&fixed, objective);
+    }
+    assert_eq!(judged.verdict, Held::Met, "{edited}");
     fix
 }
 
-fn verdict(model: &Model, objective: &str) -> Held {
-    let judge = |study: Study| {
+fn judge(model: &Model, objective: &str) -> hadr::results::Verdict {
+    let run = |study: Study| {
         study.threads(1).run().unwrap().objectives.into_iter().find(|one| one.name == objective).unwrap()
     };
-    let verdict = judge(Study::new(model).without_annual_estimate());
-    if verdict.is_annual() { judge(Study::new(model)).verdict } else { verdict.verdict }
+    let verdict = run(Study::new(model).without_annual_estimate());
+    if verdict.is_annual() { run(Study::new(model)) } else { verdict }
 }
 
 /// Nobody has restored the canteen, so the time of its restore is no fact.
