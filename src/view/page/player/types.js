@@ -269,8 +269,8 @@
  */
 
 // The name is what a choice calls the column: its header, or its position if another has the same.
-/** @typedef {{name: string, header: string, role: string | null, status: Status, cells: string[]}} Column */
-/** @typedef {"proposed" | "asked" | null} Status */
+/** @typedef {{name: string, header: string, role: string | null, status: ColumnStatus, cells: string[]}} Column */
+/** @typedef {"proposed" | "asked" | null} ColumnStatus */
 /** @typedef {{file: string, sheet: string | null, is_read: boolean, columns: Column[]}} Table */
 /** @typedef {{word: string, label: string, repeats: boolean, meanings: string[]}} Role */
 /** @typedef {{meaning: string, answer: string, is_question: boolean, is_proposed: boolean, can_be_lost: boolean}} Meaning */
