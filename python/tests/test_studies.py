@@ -165,12 +165,12 @@ def test_pictures_and_plans_equal_the_command(shop: hadr.Scenario) -> None:
     assert shop.plan(when="east-a", trials=5)._repr_markdown_() == Path("command.md").read_text(encoding="utf-8")
 
 
-def test_an_old_drill_sheet_finds_its_failure_and_person() -> None:
+def test_an_old_drill_sheet_finds_its_person() -> None:
     drills = ROOT / "tests/fixtures/drills"
     sheet = (drills / "fire.csv").read_text(encoding="utf-8").replace(",\n", ",0:20:00\n")
     Path("drill.csv").write_text(sheet + "ops calls the vendor,,0:30:00\n", encoding="utf-8")
     office = hadr.load(drills / "office.yaml").set("services.db.copies.dr.promoted_by", "on-call")
-    plan = office.plan(measured="drill.csv", trials=1)
+    plan = office.plan(when="fire", measured="drill.csv", trials=1)
     assert "matches 3 of 4 rows" in plan
     assert "on-call fails over db (in the sheet: ops fails over db)" in plan
     assert "| ops calls the vendor | 0:30:00 |" in plan

@@ -16,7 +16,7 @@ UNBOUNDED = frozenset(
     {"alone", "before", "diverged", "downtime", "duration", "lag", "lasts", "limit", "loss", "mean", "mean_times"}
     | {"median", "missing", "p5", "p95", "time_over_capacity", "to", "value", "worst"}
     | {"longest_delay", "peak_backlog", "rejected", "time_to_drain", "full_copy"}
-    | {"down_for", "full_service_after", "lost_writes", "seconds"}
+    | {"down_for", "full_service_after", "lost_writes", "recovery_time", "seconds"}
 )
 
 # (parent, key): where one of those keys names an optional value instead.

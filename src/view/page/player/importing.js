@@ -205,7 +205,11 @@ export class ImportScreen {
       const row = node.insertRow();
       row.className = column.status ? "question" : column.role ? "read" : "";
       const sample = column.cells.map((cell) => cell || "–").join(" · ");
-      row.append(element("td", "", column.status ? `${column.header}?` : column.header), element("td", "", select), element("td", "dim", sample));
+      row.append(
+        element("td", "", column.status ? `${column.header}?` : column.header),
+        element("td", "", select),
+        element("td", "dim", sample),
+      );
     }
     return element("section", "panel sample", element("b", "", title), node);
   }

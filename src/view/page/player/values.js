@@ -43,7 +43,13 @@ export function valueChoices({ roles, values, names }, choices, choose) {
  * @param {Choices} choices
  * @param {Choosing} choose
  */
-function meaningSelect({ text, meaning, answer: confirmation, is_question }, { word, label }, meanings, choices, choose) {
+function meaningSelect(
+  { text, meaning, answer: confirmation, is_question },
+  { word, label },
+  meanings,
+  choices,
+  choose,
+) {
   const isOther = (/** @type {string[]} */ [role, value]) => role !== word || value !== text;
   /** @type {[label: string, meaning: string | null][]} */
   const answers = meanings.map((one) => [one, one]);
