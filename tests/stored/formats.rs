@@ -186,7 +186,7 @@ fn released_json_keys_are_still_written_with_their_types() {
 }
 
 /// The kinds of note and finding that the changelog of 0.13 lists as no longer written, and that these results have.
-const DELETED_REMARKS: [&str; 12] = [
+const DELETED_REMARKS: [&str; 13] = [
     "utilization",
     "no_outage",
     "refused_demand",
@@ -199,6 +199,7 @@ const DELETED_REMARKS: [&str; 12] = [
     "missing_failback",
     "undrained_maintenance",
     "implied_links",
+    "decisive_assumption",
 ];
 
 /// Makes a released result what it would be without the remarks that are no longer written.
