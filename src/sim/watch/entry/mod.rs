@@ -85,7 +85,7 @@ struct EntryState {
     stays_after_recovery: bool,
     health_source: HealthSource,
     searches: Vec<Search>,
-    /// The number of attempts in which the clients have failed whom the last change of the shares has moved. It is at
+    /// The number of failed attempts of the clients that the last change of the shares has moved. It is at
     /// most 1 unless that change has come from a search.
     attempts: u32,
 }
@@ -209,7 +209,7 @@ impl Entries {
         &self.states[UserGroupId(user_group)][entry].shares
     }
 
-    /// Returns the number of attempts in which the users have failed whom the current [`Self::shares`] move.
+    /// Returns the number of failed attempts of the users that the current [`Self::shares`] move.
     pub(crate) fn attempts(&self, user_group: UserGroup, entry: usize) -> u32 {
         self.states[UserGroupId(user_group)][entry].attempts
     }
