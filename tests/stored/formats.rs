@@ -167,9 +167,9 @@ fn released_json_keys_are_still_written_with_their_types() {
             keys.extend(json_keys(&parse(&release.shared_output(&with_rate, code)), &path));
         }
         if name == "doubts.json" {
-            // Its unread column is now the reason for every amber miss, in place of the queue of its team.
-            // That queue is a reason only if it lasts too long without the guessed times, which takes more than 2 h.
-            let queued = format!("{line} -P unread=null -P services.stock.restore.duration=130min");
+            // The queue of its team is now the reason for a miss only if it lasts too long without the guessed times,
+            // which takes more than 2 h.
+            let queued = format!("{line} -P services.stock.restore.duration=130min");
             keys.extend(json_keys(&parse(&release.shared_output(&queued, 4)), &path));
         }
         let mut expected = json_keys(&released, &path);

@@ -104,8 +104,9 @@ pub struct Scenario {
     /// The open questions on the cells of a list of applications, each under its text. Remove one once it is checked.
     #[serde(default)]
     pub doubts: Map<Doubt>,
-    /// What an import has not read, by its kind. Its `columns` and `sheets` are one question on every application, until
-    /// you remove them.
+    /// What an import has not read, by its kind. Its `columns` and `sheets` are one question on every pass, until you
+    /// remove them. While it has `proposed` or `asked` columns, no application passes or fails. `confirm` has the code
+    /// that confirms the proposed ones.
     #[serde(default)]
     pub unread: Map<Vec<String>>,
     /// The `count` of each place that has one. `places` has its numbered sites instead.
