@@ -1,7 +1,7 @@
 //! A cycle of dependencies is broken at its weakest evidence.
 
 use super::support::{
-    assert_entry, assert_warns, calling, from_objects, recovery, service, study, unmodeled, workload,
+    assert_entry, assert_warns, calling, from_objects, list, recovery, service, study, try_import, unmodeled, workload,
 };
 use crate::support::{assert_omits, assert_says};
 use hadr::import::Imported;
@@ -51,4 +51,19 @@ fn an_address_that_users_lose_is_an_open_question() {
     ];
     assert_warns(&from_objects(&pair), "cycle: api -> web");
     assert_omits(&from_objects(&pair).scenario, &["unmodeled"]);
+}
+
+#[test]
+fn a_stated_dependency_displaces_the_weakest_guess() {
+    let objects = list(&[
+        workload("Deployment", "web", 2, calling("API_URL", "http://api:80")),
+        workload("Deployment", "api", 2, calling("TEAM", "jobs")),
+        workload("Deployment", "jobs", 2, json!({})),
+        service("web", "LoadBalancer"),
+        service("api", "ClusterIP"),
+        service("jobs", "ClusterIP"),
+    ]);
+    let imported = try_import(&[&objects.to_string(), "Caller,Callee\njobs,web"], &[]).unwrap();
+    assert_entry(&imported, "web", &["needs: api"]);
+    assert_warns(&imported, "cycle: api -> jobs");
 }

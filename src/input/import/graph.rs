@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 /// The longest chain of dependencies that is kept. It leaves room for pools and hosts below the language's limit of 100
 /// layers.
 const MAX_LAYERS: usize = 90;
+const BROKEN_CYCLE: &str = "dependencies dropped to break a cycle";
 
 /// Returns the services that an entry uses or needs.
 pub(super) fn edges(entry: &Entry) -> impl DoubleEndedIterator<Item = ServiceId> {
@@ -39,8 +40,8 @@ fn forwarded(topology: &Topology, caller: &Entry) -> Vec<ServiceId> {
     needs
 }
 
-/// How well the input shows a dependency.
-#[derive(Clone, Copy, PartialEq)]
+/// How well the input shows a dependency. The weakest evidence is the greatest.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Evidence {
     Read,
     Guessed,
@@ -111,7 +112,7 @@ fn break_cycles(topology: &mut Topology) -> Vec<Dropped> {
             let above = reachable([caller], |id| callers[id.0].iter().copied());
             for need in needs {
                 if above.contains(&need) {
-                    dropped.push(drop_need(topology, caller, need, "dependencies dropped to break a cycle"));
+                    dropped.push(drop_need(topology, caller, need, BROKEN_CYCLE));
                 } else {
                     callers[need.0].push(caller);
                 }
@@ -119,6 +120,27 @@ fn break_cycles(topology: &mut Topology) -> Vec<Dropped> {
         }
     }
     dropped
+}
+
+/// Drops the guessed dependency with the weakest evidence from a path, or the first of several. Returns `false` if the
+/// path has no guess.
+pub(super) fn drop_weakest_guess(topology: &mut Topology, path: &[ServiceId]) -> bool {
+    let mut weakest = None;
+    let mut weakest_evidence = Evidence::Read;
+    for &[caller, need] in path.array_windows() {
+        // The other steps lead to a member or a host.
+        if !topology[caller].needs.contains_key(&need) {
+            continue;
+        }
+        let evidence = Evidence::of(&topology[caller], need);
+        if evidence > weakest_evidence {
+            weakest = Some((caller, need));
+            weakest_evidence = evidence;
+        }
+    }
+    let Some((caller, need)) = weakest else { return false };
+    drop_need(topology, caller, need, BROKEN_CYCLE);
+    true
 }
 
 /// Returns all services in the order in which a depth-first search from the users enters them.

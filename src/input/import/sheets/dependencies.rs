@@ -13,7 +13,7 @@ use super::values::Doubt;
 use super::vocabulary::cells::Direction;
 use super::vocabulary::names::NameWord;
 use crate::import::entry::{self, UnknownEntry};
-use crate::import::graph::{edges, path};
+use crate::import::graph::{drop_weakest_guess, edges, path};
 use crate::import::topology::{Origin, ServiceId, Topology};
 use crate::import::warnings::Warnings;
 use crate::tabular::{cell, parts};
@@ -218,24 +218,17 @@ fn connect_call(call: &Call, topology: &mut Topology) -> Result<(), String> {
     Ok(())
 }
 
-/// A stated dependency displaces the guessed ones with which it would form a cycle.
+/// Adds a stated dependency. It displaces the weakest guess in each cycle that it would close.
 fn add_need(topology: &mut Topology, caller: ServiceId, callee: ServiceId) -> Result<(), String> {
     if caller == callee {
         topology.warn_about(ON_ITSELF, caller);
         return Ok(());
     }
     while let Some(back) = path(callee, caller, |id| edges(&topology[id])) {
-        let is_guessed =
-            |step: &&[ServiceId]| matches!(topology[step[0]].needs.get(&step[1]), Some(Origin::Guessed(_)));
-        let Some(&[from, to]) = back.windows(2).find(is_guessed) else {
+        if !drop_weakest_guess(topology, &back) {
             let cycle = cycle(back.iter().map(|id| &*topology[*id].name));
             return Err(format!("{cycle}: remove the dependency that its caller can start without"));
-        };
-        topology[from].needs.remove(&to);
-        topology.warn(
-            "dependencies dropped to break a cycle",
-            &format!("{} -> {}", topology[from].name, topology[to].name),
-        );
+        }
     }
     topology[caller].needs.insert(callee, Origin::Read("the table of dependencies"));
     Ok(())
