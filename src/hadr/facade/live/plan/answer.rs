@@ -114,11 +114,12 @@ impl GuessAnswer {
     /// corrected list states itself takes precedence over an answer.
     fn value_at(&self, Revision { source, design }: &Revision, path: &str) -> Result<String, String> {
         let Some(guess) = guess_at(design, path) else {
+            let origin = if design.scenario.is_list() { "list" } else { "scenario" };
             return Err(match KeyPath::within(path, &design.scenario).name {
                 Some(name) if !path.starts_with(DOUBTS) && SectionEntry::of(source, path).is_none() => {
-                    format!("the list no longer has {}", quote(name))
+                    format!("the {origin} no longer has {}", quote(name))
                 }
-                _ => "the list no longer leaves this open".into(),
+                _ => format!("the {origin} no longer leaves this open"),
             });
         };
         let current = &guess.value;

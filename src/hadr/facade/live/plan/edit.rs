@@ -157,10 +157,14 @@ pub(super) fn lost_entry(design: &Design, settings: &[String]) -> Option<String>
         }
         match keys.section() {
             "services" if scenario.services.keys().all(|known| without_place(known) != name) => {
-                return Some(cells::absent(name));
+                if scenario.is_list() {
+                    return Some(cells::absent(name));
+                }
+                return Some(format!("the scenario has no service {}", quote(name)));
             }
             "people" if !scenario.people.contains_key(name) => {
-                return Some(format!("the list has no team {}", quote(name)));
+                let origin = if scenario.is_list() { "list" } else { "scenario" };
+                return Some(format!("the {origin} has no team {}", quote(name)));
             }
             _ => {}
         }
