@@ -2,6 +2,7 @@
 
 use crate::support::{assert_omits, assert_says, check_files, files, hadr, read_text};
 use hadr_input::FileKind;
+use hadr_input::import::is_unversioned_scenario;
 use std::path::Path;
 
 fn kind_of(path: &Path) -> FileKind {
@@ -48,6 +49,16 @@ fn a_name_within_a_file_does_not_change_its_kind() {
     ] {
         assert_eq!(FileKind::of("file", text.as_bytes()), kind, "{text}");
     }
+}
+
+#[test]
+fn a_scenario_without_its_version_is_told_from_a_compose_file_and_from_one_of_0_1() {
+    assert!(is_unversioned_scenario("services:\n  image: {instances: 2}\n"));
+    assert!(!is_unversioned_scenario("services:\n  web: {image: nginx}\n  db: {}\n"));
+    assert!(!is_unversioned_scenario("Resources: {Web: {Type: AWS::EC2::Instance}}"));
+    check_files(&files("tests/fixtures/import/v01/scenarios", "json"), &|path| {
+        assert!(!is_unversioned_scenario(&read_text(path)));
+    });
 }
 
 #[test]

@@ -102,6 +102,8 @@ fn unsupported_files_get_advice() {
         (r#"{"version": 4, "terraform_version": "1.9.0"}"#, "terraform show -json"),
         ("kind: Pod\nmetadata:\n  name: {{ .Release.Name }}", "helm template"),
         ("services: {web: {image: nginx}}", "Compose"),
+        ("services: {web: {build: .}}", "Compose"),
+        ("services: {build: {instances: 2}}", "the line `hadr: 1`"),
         ("Resources: {Web: {Type: AWS::EC2::Instance}}", "CloudFormation"),
         ("apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization", "kubectl kustomize"),
         ("apiVersion: v2\nname: shop\nversion: 1.0.0", "helm template"),

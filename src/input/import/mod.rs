@@ -435,6 +435,8 @@ fn unsupported(document: &Json) -> Option<&'static str> {
         "it is already a hadr scenario or result"
     } else if has("schema") && has("system") {
         "a hadr 0.1 scenario must be the only input"
+    } else if lacks_version(document) {
+        "it is already a hadr scenario, except that it does not begin with the line `hadr: 1`"
     } else if has("services") {
         "Compose files state no zones or failover; start with `hadr init`"
     } else if has("terraform_version") || has("@module") {
@@ -453,6 +455,20 @@ fn unsupported(document: &Json) -> Option<&'static str> {
         FORMATS
     };
     Some(help)
+}
+
+/// Returns whether a text is meant as a scenario of this release, although it lacks the key `hadr`.
+pub fn is_unversioned_scenario(text: &str) -> bool {
+    !legacy::is_marked(text) && matches!(parse::parse(text).as_deref(), Ok([document]) if lacks_version(document))
+}
+
+/// Returns whether a document has the `services` of a scenario, but no key `hadr`. In a Compose file, a service has an
+/// `image` or a `build`.
+fn lacks_version(document: &Json) -> bool {
+    let services = document.get("services");
+    let is_compose =
+        services.entries().any(|(_, service)| service.get("image").exists() || service.get("build").exists());
+    services.entries().next().is_some() && !is_compose && !document.get("hadr").exists()
 }
 
 /// Says what to import instead of resources that were not understood.
