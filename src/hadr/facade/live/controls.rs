@@ -3,8 +3,9 @@
 use crate::model::Model;
 use hadr_core::value::Span;
 use hadr_results::figure::amount;
+use hadr_scenario::meaning::Trait;
 use hadr_scenario::model::Instances;
-use hadr_scenario::{Design, Setting};
+use hadr_scenario::{Design, KeyPath, Setting};
 use hadr_view::format::terms;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -43,6 +44,9 @@ pub(super) fn all(model: &Model) -> Value {
         defaults.into_iter().map(|default| Setting { path: default.path.clone(), value: default.value.clone() });
     let mut stated = model.stated();
     stated.sort_by_cached_key(|setting| !setting.path.starts_with("services."));
+    let mut default_paths: BTreeSet<&str> = design.assumed.iter().map(|default| &*default.path).collect();
+    // A guess is assumed too, although the file states it.
+    default_paths.retain(|path| !design.states(path) && stated.iter().all(|setting| setting.path != *path));
     let groups = [
         ("instances", counts(design)),
         ("stated in the file", stated.into_iter().filter_map(scaled).collect()),
@@ -58,7 +62,9 @@ pub(super) fn all(model: &Model) -> Value {
             if is_new {
                 let path = quoted_path(&current.path, design);
                 let label = terms::parameter(&current.path);
+                let is_premise = KeyPath::within(&current.path, &design.scenario).is_under_trait(Trait::Premise);
                 let value = current.value;
+                let seconds = value.parse::<Span>().ok().map(|span| span.0);
                 controls.push(json!({
                     "group": group,
                     "path": path,
@@ -66,6 +72,9 @@ pub(super) fn all(model: &Model) -> Value {
                     "value": value,
                     "values": values,
                     "pools": pools,
+                    "seconds": seconds,
+                    "is_default": default_paths.contains(&*current.path),
+                    "is_premise": is_premise,
                 }));
             }
         }
