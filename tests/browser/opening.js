@@ -161,7 +161,7 @@ pageTest("the result of a study begins as the program does", async (page) => {
   writeFileSync(small, lenient.replace(/^title: .*/m, "title: Small"));
   writeFileSync(large, lenient.replace(/^title: .*/m, "title: Large").replace("instances: 4", "instances: 9"));
   await open(page, "compared.json", hadr("compare", large, small, "--format", "json"));
-  await shows(page.locator(".overall"), /^PASS2 of 2 objectives met by one of 2 designs/);
+  await shows(page.locator(".overall"), /^PASSLarge: 2 of 2 objectives met\. 1 of 2 designs fails: Small/);
   await shows(page.locator(".study"), /FAIL/);
 
   await drop(page, "stress.json", Buffer.from(hadr("stress", small, "--format", "json")));

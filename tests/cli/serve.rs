@@ -607,6 +607,30 @@ fn charts_are_those_of_the_command() {
     assert_says(&server.get("chart?kind=laod").body, &["no chart `laod`", "`load`"]);
 }
 
+/// 1,800 users on all but one server for 1,000 each: 60% with four servers, and 90% with the variant's three.
+#[test]
+#[ignore = "slow: run with --include-ignored"]
+fn the_charts_and_downloads_of_a_variant_are_its_own() {
+    let server = Server::start(POOL);
+    let [alone, compared, of_baseline] = ["variant=small", "variant=small&designs=all", "designs=all"]
+        .map(|query| server.get(&format!("charts?{query}")).json().as_array().expect("charts").clone());
+    let (of_all, own): (Vec<Value>, Vec<Value>) =
+        compared.into_iter().partition(|chart| chart["kind"] == "designs" || chart["kind"] == "cost");
+    assert_eq!(own, alone);
+    assert!(!of_all.is_empty() && of_all.iter().all(|chart| of_baseline.contains(chart)));
+    assert_says(&own[0].to_string(), &["is missed: 90%"]);
+    for chart in &own {
+        assert!(chart["svg"].as_str().expect("a picture").contains("small"), "{}", chart["kind"]);
+    }
+
+    let directory = server.directory.path();
+    let printed = hadr_in(directory, "run scenario.yaml --variant small --format json").exits(4).stdout;
+    assert_eq!(server.get("result?variant=small").body, printed);
+    assert_says(&server.get("report?variant=small").body, &["| variant: small", "1 of 1 objective missed"]);
+    assert_says(&slides(&server.get("deck?variant=small").bytes)[0], &["is missed: 90%"]);
+    assert_eq!(server.get("result").json()["comparison"]["designs"][1]["title"], "small");
+}
+
 #[test]
 fn the_command_of_a_view_reproduces_it() {
     let server = Server::start(POOL);

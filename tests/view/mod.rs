@@ -67,6 +67,8 @@ mod remarks;
 mod requests;
 #[cfg(feature = "charts")]
 mod same_meaning;
+#[cfg(feature = "charts")]
+mod saved_sweep;
 mod screens;
 #[cfg(feature = "charts")]
 mod slide_rules;

@@ -6,6 +6,7 @@ use super::canvas::{Canvas, SLIDE, font};
 use super::letters::{INK, Letters, SOFT, words};
 use super::palette::{self, OCHER};
 use super::paper::{At, Paper};
+use crate::designs::sweep::swept_values;
 use crate::format::terms;
 use hadr_core::phrase::{one_line, plural, some_of};
 use hadr_results::estate::{questions, requirements, unread_counts};
@@ -94,6 +95,8 @@ pub(super) struct Slide {
     /// Its parts, the most important first. Parts without room are left out, as is the name of the design.
     pub subtitle: Vec<String>,
     pub design: Option<String>,
+    /// The values of the one design of a sweep that the slide shows. The subtitle begins with them.
+    pub swept_values: Option<String>,
     pub legend: Vec<(RGBColor, String)>,
     /// The misses, open questions and overloads that have no mark.
     alerts: Vec<Label>,
@@ -132,6 +135,7 @@ impl Slide {
             title,
             subtitle: parts.into_iter().flatten().filter(|part| !part.is_empty()).map(one_line).collect(),
             design: Some(one_line(&report.title)).filter(|title| !title.is_empty()),
+            swept_values: swept_values(report).map(|values| one_line(&values)),
             source: "simulation".into(),
             cautions: Vec::from_iter(terms::overrides(report)),
             noun: "row",
@@ -192,8 +196,9 @@ impl Slide {
         self.hidden += hidden;
     }
 
-    /// For a slide of designs that each have their own title. The report has that of the `first`.
+    /// For a slide of designs that each have their own title and values. The report has those of the `first`.
     pub fn omit_title(&mut self, first: &str) {
+        self.swept_values = None;
         self.design.take_if(|title| title == first);
     }
 
@@ -256,10 +261,10 @@ impl Slide {
         }
 
         let letters = Letters { size: 18.0, ..NOTE };
-        let mut subtitle = String::new();
-        for part in self.subtitle.iter().chain(&self.design) {
+        let mut subtitle = self.swept_values.clone().unwrap_or_default();
+        for (position, part) in self.subtitle.iter().chain(&self.design).enumerate() {
             let longer = if subtitle.is_empty() { part.clone() } else { format!("{subtitle} · {part}") };
-            if subtitle.is_empty() || letters.width(&longer) <= BODY.width() {
+            if position == 0 || subtitle.is_empty() || letters.width(&longer) <= BODY.width() {
                 subtitle = longer;
             }
         }

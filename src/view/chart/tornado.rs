@@ -70,6 +70,7 @@ impl Chart<'_> {
         let is_repeated = !tied.is_empty() && TEXT.width(&caption(series)) > BODY.width() / 2.0;
         let measure = if is_repeated { quantity(series).into() } else { caption(series) };
         let mut slide = self.slide(title, &format!("{measure}, with each input halved and doubled"));
+        slide.swept_values = None;
         if held(baseline) == Some(Held::Missed) && !is_reversible(series) {
             slide.subtitle.push("none alone reaches the target".into());
         }

@@ -4,9 +4,23 @@ use super::comparison::{self, beside, busiest};
 use super::recommendation::of_comparison;
 use super::scorecards;
 use crate::format::block::{Block, Detail};
+#[cfg(feature = "charts")]
+use crate::format::terms;
 use hadr_results::{Comparison, Report};
 
 const FIRST_COLUMN: &str = "VALUE";
+
+/// Names the design of a sweep that a report describes, which is its first: `web instances = 2`.
+#[cfg(feature = "charts")]
+pub(crate) fn swept_values(report: &Report) -> Option<String> {
+    let comparison = report.comparison.as_ref()?;
+    let swept = comparison.varies();
+    let design = comparison.designs.first()?;
+    let settings = design.settings.iter().filter(|(path, _)| swept.contains(&path.as_str()));
+    let values: Vec<String> =
+        settings.map(|(path, value)| format!("{} = {value}", report.titled(&terms::parameter(path)))).collect();
+    (!values.is_empty()).then(|| values.join(", "))
+}
 
 /// Returns the blocks of a sweep. A screen has only a line for each value and the conclusion; a document compares the
 /// values as it does designs.

@@ -3,6 +3,7 @@
 //! They name keys but no lines, since a result outlives an edit that only moves lines.
 
 use super::estate;
+use crate::designs::sweep::swept_values;
 use crate::format::markup::Backticks;
 use crate::format::style::TextStyle;
 use crate::format::table::Table;
@@ -12,6 +13,7 @@ use crate::objective::summary::{Judgment, Summary};
 use crate::objective::verdicts::sentence;
 use crate::objective::{explanation, objectives, reason, reason_lines};
 use crate::outline::{conclusion, has_own_study, is_run, sensitivity_of};
+use crate::replay::title_of_reported_design;
 use hadr_results::objective::guess::Guessed;
 use hadr_results::objective::reason::Reason;
 use hadr_results::objective::remark::Remark;
@@ -62,12 +64,16 @@ fn quoted_texts(table: &Table, backticks: Backticks) -> Vec<Vec<String>> {
     rows
 }
 
-/// Words the headline. A saved result can be that of another study than a run, or have further designs.
+/// Words the headline. A saved result can be that of another study than a run, or have further designs. The headline
+/// then names the design that has the verdict, and counts all that fail.
 fn tally(report: &Report, summary: &Summary) -> String {
     let tally = &summary.headline.tally;
     match &report.comparison {
         Some(comparison) if !has_own_study(report) && sensitivity_of(comparison).is_none() => {
-            format!("{tally} by one of {} designs", comparison.designs.len())
+            let title = title_of_reported_design(report).map_or("this design", terms::design);
+            let design = swept_values(report).unwrap_or_else(|| title.into());
+            let failing = conclusion::failing_designs(report).map_or_default(|sentence| format!(". {sentence}"));
+            format!("{design}: {tally}{failing}")
         }
         _ => conclusion::of_stress(report).unwrap_or_else(|| tally.clone()),
     }

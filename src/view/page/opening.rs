@@ -4,6 +4,7 @@ use super::bars::{badge, gauge, share_of_limit};
 use super::{applications, impact, pictures};
 use crate::annual::{outages, sampling};
 use crate::designs::scorecards;
+use crate::designs::sweep::swept_values;
 use crate::failure::effects::Effects;
 use crate::format::basis::{self, Keys};
 use crate::format::block::Block;
@@ -35,7 +36,8 @@ pub(super) fn first_screen(report: &Report, backticks: Backticks, blocks: impl F
     let summary = Summary::of(report);
     let status = summary.headline.verdict.map(summary.headline.word);
     let headline = conclusion::of_stress(report).unwrap_or_else(|| tally(report, &summary));
-    let context = [report.question.clone(), swept_values(report), sites(report), title::inventory(report)];
+    let design = swept_values(report).map(|values| format!("This design: {values}"));
+    let context = [report.question.clone(), design, sites(report), title::inventory(report)];
     let context: Vec<String> = context.into_iter().flatten().collect();
     let choice = summary::other_designs(report).map_or_default(|choice| blocks(&[choice]));
     let limitations = blocks(&summary::limitations(report, &summary));
@@ -64,17 +66,6 @@ fn tally(report: &Report, summary: &Summary) -> String {
         Some(points) => format!("{tally}. {points}"),
         None => tally.clone(),
     }
-}
-
-/// Says which design of a sweep has the verdict, which is its first: `This design: web instances = 2`.
-fn swept_values(report: &Report) -> Option<String> {
-    let comparison = report.comparison.as_ref()?;
-    let swept = comparison.varies();
-    let design = comparison.designs.first()?;
-    let settings = design.settings.iter().filter(|(path, _)| swept.contains(&path.as_str()));
-    let values: Vec<String> =
-        settings.map(|(path, value)| format!("{} = {value}", report.titled(&terms::parameter(path)))).collect();
-    (!values.is_empty()).then(|| format!("This design: {}", values.join(", ")))
 }
 
 /// Renders the panels, in rows of two columns. `choice` says which of several designs to take.

@@ -30,7 +30,7 @@ pub fn document(report: &Report) -> Option<Value> {
         return None;
     }
     let mut writer = DocumentWriter::default();
-    let title = title_of_reported_design(report, replay).unwrap_or("baseline");
+    let title = title_of_reported_design(report).unwrap_or("baseline");
     let mut designs = vec![writer.design(report, title, &report_captions, &replay.recording, usize::MAX)];
     if let Some(unlisted) = &replay.unlisted {
         writer.add_unlisted(unlisted, &mut designs[0]);
@@ -56,8 +56,8 @@ pub fn document(report: &Report) -> Option<Value> {
 
 /// Returns the title of the design that the report itself describes. That design is not always the baseline of a
 /// comparison, so it is recognized by its absence from [`Replay::compared`].
-fn title_of_reported_design<'r>(report: &'r Report, replay: &Replay) -> Option<&'r str> {
-    if !replay.compared.is_empty() {
+pub(crate) fn title_of_reported_design(report: &Report) -> Option<&str> {
+    if let Some(replay) = report.replay.as_ref().filter(|replay| !replay.compared.is_empty()) {
         for design in report.comparison.iter().flat_map(|comparison| &comparison.designs) {
             if replay.compared.iter().all(|other| other.title != design.title) {
                 return Some(&design.title);

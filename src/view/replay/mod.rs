@@ -10,3 +10,5 @@ mod units;
 pub use captions::captions;
 #[cfg(feature = "charts")]
 pub use document::document;
+#[cfg(feature = "charts")]
+pub(crate) use document::title_of_reported_design;

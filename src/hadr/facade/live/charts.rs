@@ -21,12 +21,13 @@ const fn kind(name: &'static str, label: &'static str, draw: Draw) -> ChartKind 
     ChartKind { name, label, draw }
 }
 
-/// All charts, in the order of the page. The first four can be drawn only from the saved result of such a study.
+/// All charts, in the order of the page. The first five can be drawn only from the saved result of such a study.
 const KINDS: &[ChartKind] = &[
     kind("backtest", "Backtest", |chart, _| chart.backtest()),
     kind("stress", "Double failures", |chart, _| chart.stress()),
     kind("capacity", "Capacity", |chart, _| chart.capacity()),
     kind("tornado", "Sensitivity", |chart, _| chart.tornado()),
+    kind("sweep", "Sweep", sweep),
     kind("changes", "Before and after", changes),
     kind("summary", "Summary", summary),
     kind("objectives", "Objectives", |chart, _| chart.objectives()),
@@ -49,17 +50,22 @@ const KINDS: &[ChartKind] = &[
 const OF_APPLICATIONS: [&str; 4] = ["changes", "summary", "recovery", "diagram"];
 /// The charts that show the chosen failure.
 const OF_ONE_FAILURE: [&str; 5] = ["recovery", "failure", "timeline", "load", "failure-diagram"];
+/// The charts that compare the designs of a file, and single out none of them.
+const OF_ALL_DESIGNS: [&str; 2] = ["designs", "cost"];
 /// The charts that a list of applications does not get. They add up users, or rest on failure rates, which a list
 /// lacks.
 const NOT_OF_LISTS: [&str; 7] = ["failure", "timeline", "load", "losses", "causes", "exceedance", "full-diagram"];
 
 /// The reports from which the charts of one request are drawn.
 pub(super) struct Gallery {
+    /// The report of the chosen design.
     pub report: Report,
     /// The report of an estate before its changes.
     pub before: Option<Report>,
     /// The report of the chosen failure, if `report` does not list that failure.
     pub of_failure: Option<Report>,
+    /// The report that compares all designs, if that is asked for and `report` is that of a variant.
+    pub of_file: Option<Report>,
     pub query: Query,
 }
 
@@ -106,11 +112,16 @@ impl Gallery {
     }
 
     fn report_for(&self, kind: &str) -> &Report {
-        match &self.of_failure {
-            Some(report) if OF_ONE_FAILURE.contains(&kind) => report,
+        match (&self.of_failure, &self.of_file) {
+            (Some(report), _) if OF_ONE_FAILURE.contains(&kind) => report,
+            (_, Some(report)) if OF_ALL_DESIGNS.contains(&kind) => report,
             _ => &self.report,
         }
     }
+}
+
+fn sweep(chart: Chart, _: &Gallery) -> Result<Vec<u8>, String> {
+    if chart.has_sweep() { chart.sweep() } else { Err("this chart needs a sweep of one or two values".into()) }
 }
 
 fn changes<'a>(chart: Chart<'a>, gallery: &'a Gallery) -> Result<Vec<u8>, String> {

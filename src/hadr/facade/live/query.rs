@@ -10,6 +10,13 @@ pub(super) struct Choice {
     pub settings: Vec<Setting>,
 }
 
+impl Choice {
+    /// Whether it is the baseline as the file has it. The variants are changes of that design only.
+    pub fn is_plain_baseline(&self) -> bool {
+        self.variant.is_empty() && self.settings.is_empty()
+    }
+}
+
 /// The parameters of a request. All routes share `variant=NAME&set=PATH=VALUE&when=FAILURE`, of which `set` can be
 /// repeated. The others belong to single routes.
 #[derive(Default)]
@@ -21,6 +28,8 @@ pub(super) struct Query {
     pub kind: String,
     /// `designs=all`: whether a chart compares the designs of the file.
     pub compares_designs: bool,
+    /// Whether the answer is a document on the whole result. The route sets this, and no parameter does.
+    pub is_document: bool,
     /// `scope=applications`: only the table and the charts that need no whole study, or the fixes for the whole estate.
     pub is_of_applications: bool,
     /// `scope=candidates`: those fixes, before they are confirmed.

@@ -215,10 +215,10 @@ fn slide(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
     draw(workspace, query, |gallery| Ok(Answer::new(PPTX, gallery.picture(Format::Pptx)?)))
 }
 
-/// Answers with the deck of all designs, like any download. A changed list gets that of its changes instead.
+/// Answers with the deck of the chosen design, like any download. A changed list gets that of its changes instead.
 fn deck(workspace: &mut Workspace, query: Query) -> Result<Reply, String> {
-    let compares_designs = request_original(workspace, &query)?.is_none();
-    draw(workspace, Query { compares_designs, ..query }, |gallery| Ok(Answer::new(PPTX, gallery.deck()?)))
+    let is_document = request_original(workspace, &query)?.is_none();
+    draw(workspace, Query { is_document, ..query }, |gallery| Ok(Answer::new(PPTX, gallery.deck()?)))
 }
 
 /// Requests the studies that the charts need, and renders the gallery once all have ended.
@@ -234,10 +234,16 @@ fn draw(
         request_study(workspace, &query)?
     };
     let failure = request_unlisted_failure(workspace, &query)?;
-    let awaited = Vec::from_iter(original.iter().chain(&failure).cloned());
+    let comparison = request_comparison(workspace, &query)?;
+    let awaited = Vec::from_iter(original.iter().chain(&failure).chain(&comparison).cloned());
     let mut reply = Reply::after(ticket, move |outcome| {
-        let (before, of_failure) = (report_of(original)?, report_of(failure)?);
-        render(&Gallery { report: outcome.report()?, before, of_failure, query })
+        render(&Gallery {
+            report: outcome.report()?,
+            before: report_of(original)?,
+            of_failure: report_of(failure)?,
+            of_file: report_of(comparison)?,
+            query,
+        })
     });
     reply.awaited.extend(awaited);
     Ok(reply)
@@ -247,6 +253,16 @@ fn draw(
 fn report_of(ticket: Option<Ticket>) -> Result<Option<Report>, String> {
     let outcome = ticket.and_then(|ticket| ticket.get()?.clone()).filter(|outcome| !outcome.has_failed);
     outcome.map(|outcome| outcome.report()).transpose()
+}
+
+/// Requests the study of all designs, for the charts that compare them. Returns `None` unless the query asks for those
+/// charts and chooses a variant, whose own study has no other design.
+fn request_comparison(workspace: &mut Workspace, query: &Query) -> Result<Option<Ticket>, String> {
+    let is_plain_variant = !query.choice.variant.is_empty() && query.choice.settings.is_empty();
+    if !query.compares_designs || !is_plain_variant {
+        return Ok(None);
+    }
+    request_study(workspace, &Query { compares_designs: true, ..Query::default() }).map(Some)
 }
 
 /// Requests the failure that the charts are to show. Returns `None` if the study of the chosen design lists it.
@@ -307,21 +323,22 @@ fn download(
     query: Query,
     render: fn(&Outcome) -> Result<Answer, String>,
 ) -> Result<Reply, String> {
-    Ok(Reply::after(request_study(workspace, &Query { compares_designs: true, ..query })?, render))
+    Ok(Reply::after(request_study(workspace, &Query { is_document: true, ..query })?, render))
 }
 
-/// Requests the full study. It covers all designs of the file if the query compares designs, unless the user is trying
-/// settings: those apply to the chosen design only.
+/// Requests the full study of the chosen design. For a document or a comparison, that of the baseline also covers the
+/// variants, as `hadr run` does.
 fn request_study(workspace: &mut Workspace, query: &Query) -> Result<Ticket, String> {
     if let Some(SavedResult { outcome, .. }) = &workspace.saved {
         return Ok(ready_ticket(Arc::clone(outcome)));
     }
-    let is_of_file = query.compares_designs && query.choice.settings.is_empty();
+    let is_of_file = (query.is_document || query.compares_designs) && query.choice.is_plain_baseline();
     let scenario = if is_of_file { workspace.scenario()? } else { select(workspace, &query.choice)? };
     let job = Job::study(scenario.model());
     let cites_this_text = workspace.outcome(&job.key()).is_some_and(|known| known.text_digest == job.text_digest());
-    // A download cites line numbers, which even a new comment can shift. So it needs a study of exactly this text.
-    if query.compares_designs && !cites_this_text {
+    // A document cites line numbers, which even a new comment can shift. So it needs a study of exactly this text. A
+    // comparison shares that study.
+    if (query.is_document || is_of_file) && !cites_this_text {
         return workspace.request(Job::for_text(scenario.model(), Extent::Verdicts));
     }
     workspace.request(job)

@@ -13,6 +13,7 @@ use super::subject::default_rates;
 use crate::designs::boundary::Boundary;
 use crate::designs::scorecards::{mark_meaning, passes_with_overload};
 use crate::format::terms::{self, with_space_before_unit};
+use crate::outline::sensitivity_of;
 use hadr_core::phrase::some_of;
 use hadr_results::comparison::series::Series;
 use hadr_results::estate::objective_label;
@@ -28,6 +29,13 @@ impl Chart<'_> {
     /// the chart of [`designs`](Self::designs).
     pub fn sweep(&self) -> Result<Vec<u8>, String> {
         self.swept(false)
+    }
+
+    /// Whether the result is a sweep that has a chart of its own.
+    #[doc(hidden)]
+    pub fn has_sweep(&self) -> bool {
+        let comparison = self.report.comparison.as_ref();
+        comparison.is_some_and(|comparison| sensitivity_of(comparison).is_none() && self.is_sweep(comparison))
     }
 
     /// Whether the designs differ in one or two parameters.
@@ -70,6 +78,7 @@ impl Chart<'_> {
     fn sweep_slide(&self, title: String, about: &str, designs: &[Contender], shown: &[Series]) -> Slide {
         let mut slide = self.slide(title, about);
         slide.noun = "figure";
+        slide.swept_values = None;
         slide.cautions.extend(mark_meaning(shown).map(String::from));
         if let Some(plateau) = shown.iter().find_map(|series| plateau(designs, series)) {
             slide.cautions.push(plateau);

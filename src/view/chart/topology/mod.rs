@@ -20,6 +20,7 @@ mod tile;
 use super::Format;
 use super::paper::{At, Paper};
 use super::request::Chart;
+use crate::designs::sweep::swept_values;
 use crate::format::terms;
 use crate::topology::needs::narrowed_to;
 use crate::topology::scene::{Scene, TopologyError};
@@ -64,7 +65,10 @@ pub fn topology(report: &Report, when: Option<&str>, format: Format) -> Result<V
 }
 
 fn title(report: &Report) -> String {
-    report.variant.iter().fold(report.title.clone(), |title, name| format!("{title} | variant: {name}"))
+    let mut title = report.title.clone();
+    title.extend(report.variant.as_ref().map(|name| format!(" | variant: {name}")));
+    title.extend(swept_values(report).map(|values| format!(" | {values}")));
+    title
 }
 
 /// An empty title takes no space.
