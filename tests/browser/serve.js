@@ -132,6 +132,58 @@ serverTest("every view and every saved file names a tried value", SHOP, async (p
   for (const text of await saved()) assert.doesNotMatch(text, /web instances = 4/);
 });
 
+serverTest("the charts and downloads are those of the tab, also in a comparison", SHOP, async (page) => {
+  const saved = () => savedBy(page, () => press(page, "Save as SVG"));
+  await press(page, "Charts");
+  await page.getByLabel("Compare all designs").check();
+  await shows(page.locator(".thumbnails"), "Designs");
+  assert.match(readFileSync(await saved(), "utf8"), /is met: 60%/);
+  await press(page, /^small/);
+  const chart = await saved();
+  assert.match(chart, /shop-small-objectives\.svg$/);
+  assert.match(readFileSync(chart, "utf8"), /is missed: 90%.*· small/s);
+  await shows(page.locator(".thumbnails"), "Designs");
+  const report = await download(page, "Report");
+  assert.match(report, /shop-small\.html$/);
+  await withPage(pathToFileURL(report).href, async (opened) => {
+    await shows(opened.locator("h1"), "variant: small");
+    await shows(opened.locator(".conclusion"), /^FAIL/);
+  });
+});
+
+serverTest("an invalid value ends the wait for verdicts, and stays with its tab", SHOP, async (page) => {
+  await press(page, /^small/);
+  await shows(verdicts(page), "FAIL");
+  await tryValue(page, "services.web.instances=many");
+  await shows(page.getByRole("alert"), "many");
+  await shows(page.locator(".objectives .list-head"), "not simulated");
+  await press(page, /^baseline/);
+  await shows(verdicts(page), "PASS");
+  await press(page, /^small/);
+  await shows(page.getByRole("alert"), "many");
+  await shows(page.locator(".tabs [aria-pressed=true]"), /^small/);
+  await press(page, "Back to the file");
+  await shows(verdicts(page), "FAIL");
+});
+
+serverTest("no chart is copied while the file has an error", SHOP, async (page, { file }) => {
+  await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+  const copiedTypes = () => page.evaluate(async () => (await navigator.clipboard.read()).flatMap(({ types }) => types));
+  await page.evaluate(() => navigator.clipboard.writeText("earlier"));
+  await press(page, "Charts");
+  await page.locator(".picture img").waitFor();
+  writeFileSync(file, editedShop("enter: web", "enter: wbe"));
+  await shows(page.getByRole("alert"), "wbe");
+  await press(page, "Copy picture");
+  await shows(page.locator(".message"), "The picture was not copied. Correct the errors");
+  assert.deepEqual(await copiedTypes(), ["text/plain"]);
+  writeFileSync(file, editedShop("1800", "2700"));
+  await page.locator(".message span").waitFor({ state: "detached" });
+  await press(page, "Copy picture");
+  await shows(page.locator(".message"), "The picture is copied");
+  assert.deepEqual(await copiedTypes(), ["image/png"]);
+});
+
 serverTest("an edit of a value in the file ends its trial, and no other", SHOP, async (page, { file }) => {
   await shows(verdicts(page), /PASS.*60%/);
   await tryValue(page, "services.web.instances=6");
@@ -372,12 +424,62 @@ serverTest("a click fails a pod, or the only site", CLUSTER, async (page) => {
 
 const SMALL_DATABASE = SHOP.replace("failover: patroni", "failover: patroni, capacity_each: 2000 users");
 
-serverTest("the first slider is the key that decides a missed objective", SMALL_DATABASE, async (page) => {
-  await shows(page.locator(".objective small"), /1,800 users goes to the busiest instance .* room for 2,000/);
-  await shows(page.locator(".setting").first(), "database capacity per server");
+/**
+ * Waits until the sliders are those of these paths.
+ * @param {Page} page
+ * @param {string[]} paths
+ */
+async function showsSliders(page, ...paths) {
+  await verdicts(page).waitFor();
+  await page.getByRole("slider", { name: paths.at(-1) }).waitFor();
+  const shown = await page.locator(".setting input").evaluateAll((inputs) => inputs.map(({ ariaLabel }) => ariaLabel));
+  assert.deepEqual(shown, paths);
+}
+
+serverTest("the key that decides a miss has a slider, which stays while it is tried", SMALL_DATABASE, async (page) => {
+  await shows(page.locator(".folded"), /1,800 users goes to the busiest instance .* room for 2,000/);
+  await shows(page.locator(".setting").nth(1), "database capacity per server");
   await page.getByRole("slider", { name: "services.database.capacity_each" }).press("End");
   await shows(verdicts(page), "PASS");
-  await shows(page.locator(".setting").first(), "database capacity per server");
+  await shows(page.locator(".setting").nth(1), "database capacity per server");
+});
+
+// A zone takes two of the four web servers. Users wait for its repair, which is given, and for the health check.
+serverTest("the first sliders are the size of a pool and the time that decides", README_SHOP, async (page) => {
+  const paths = ["instances", "health_check.interval", "capacity_each"].map((key) => `services.web.${key}`);
+  await showsSliders(page, ...paths);
+  const hints = await page.locator(".setting").evaluateAll((all) => all.map((node) => node.getAttribute("title")));
+  assert.match(hints.join("\n"), /is 4 in the file\n.*is 10 s by default\n.*is 2000 users in the file$/);
+});
+
+const RESTORED = `hadr: 1
+places: [west, east]
+services:
+  web: {in: [west, east], instances: 4, needs: database}
+  database: {in: west, backups: {nightly: {every: 24 h, in: east}}, restore: {to: east, duration: 6 h}}
+users: {staff: {count: 100, enter: web}}
+objectives: {site loss: {rto: 1 h, rpo: 1 h, after: disaster}}
+study: {year: {trials: 2}, incidents: {trials: 2}}
+`;
+
+serverTest("each miss gets the slider of its longest time", RESTORED, async (page) => {
+  const times = ["backups.nightly.every", "restore.duration"].map((key) => `services.database.${key}`);
+  await showsSliders(page, "services.web.instances", ...times);
+});
+
+serverTest("a fix is tried with one click, on the design of its tab", SHOP, async (page, { file }) => {
+  await press(page, /^small/);
+  await shows(page.locator(".standing"), /FAIL.*90%/);
+  await press(page, "Verdicts");
+  await press(page, "Find a fix");
+  await press(page, "Try it");
+  await shows(page.locator(".trial"), "not in the file: services.web.instances=4");
+  await shows(page.locator(".judged summary"), /PASS.*60%.*before: FAIL 90%/);
+  await shows(page.locator(".tabs [aria-pressed=true]"), /^small.*with tried values/);
+  assert.equal(readFileSync(file, "utf8"), SHOP);
+  // The keyboard is on "Back to the file".
+  await page.keyboard.press("Enter");
+  await shows(page.locator(".overall"), "FAIL");
 });
 
 const PRICED = editedShop("needs: database", "cost_each: $100/year, needs: {database: {tolerate: 5 min}}");

@@ -37,8 +37,8 @@ export class Frame {
     const summary = element("summary", "", "The scenario has warnings");
     this.warningBox = element("details", "warnings", summary, this.warnings);
     this.tried = element("span");
-    const reset = button("plain", () => host.resetTrial(), "Back to the file");
-    this.triedActions = element("span", "actions", keepTrial ? button("plain", keepTrial, "Keep") : "", reset);
+    this.reset = button("plain", () => host.resetTrial(), "Back to the file");
+    this.triedActions = element("span", "actions", keepTrial ? button("plain", keepTrial, "Keep") : "", this.reset);
     this.triedBox = element("p", "trial", this.tried, this.triedActions);
     for (const node of [this.problem, this.warningBox, this.triedBox, this.control]) node.hidden = true;
     this.message = element("div", "message");
@@ -109,14 +109,13 @@ export class Frame {
   }
 
   /**
-   * Downloads a file that is named after the scenario.
+   * Names a download after the scenario and the design.
+   * @param {string} variant
    * @param {string} suffix
-   * @param {Blob | string} content Or why there is none.
    */
-  save(suffix, content) {
-    const name = (this.file.replace(/^.*[/\\]|\.\w+$/g, "") || "scenario") + suffix;
-    if (typeof content === "string") this.say(`${name} was not saved. ${content}`);
-    else this.saveAs(name, content);
+  fileName(variant, suffix) {
+    const scenario = this.file.replace(/^.*[/\\]|\.\w+$/g, "") || "scenario";
+    return scenario + (variant && `-${variant.replace(/[^\p{L}\p{M}\p{N}]+/gu, "-")}`) + suffix;
   }
 
   /**

@@ -5,17 +5,21 @@ import { button, element, labeled, setTabStop, useArrowKeys } from "./dom.js";
 /** @import {Requests} from "./requests.js" */
 /** @import {Caption, Chart, Estate, Failure} from "./types.js" */
 
+const NOT_COPIED = "The picture was not copied.";
+
 export class Gallery {
   /**
    * @param {Requests} requests
    * @param {object} host
-   * @param {(suffix: string, content: Blob | string) => void} host.save
+   * @param {(suffix: string, produce: () => Promise<Blob | string>) => void} host.save
+   * @param {(failure: string) => boolean} host.refuses Whether the scenario has errors, which it then says.
    * @param {(text: string) => void} host.say
    * @param {() => Promise<string[]>} host.prepareComparison Returns the changes for the chart of before and after.
    */
-  constructor(requests, { save, say, prepareComparison }) {
+  constructor(requests, { save, refuses, say, prepareComparison }) {
     this.requests = requests;
     this.save = save;
+    this.refuses = refuses;
     this.say = say;
     this.prepareComparison = prepareComparison;
     /** @type {string[]} */
@@ -195,14 +199,14 @@ export class Gallery {
    * @param {string} route
    * @param {string} extension
    */
-  async saveFile(route, extension) {
+  saveFile(route, extension) {
     if (!this.chart) return;
     const { kind } = this.chart;
-    this.save(`-${kind}.${extension}`, await this.requests.file(route, { ...this.parameters(), kind }));
+    this.save(`-${kind}.${extension}`, () => this.requests.file(route, { ...this.parameters(), kind }));
   }
 
   async copy() {
-    if (!this.chart) return;
+    if (!this.chart || this.refuses(NOT_COPIED)) return;
     const drawn = this.requests.file("chart", { ...this.parameters(), kind: this.chart.kind });
     try {
       // The clipboard is open only just after the click, so it gets a promise.
@@ -211,12 +215,14 @@ export class Gallery {
     } catch {
       const content = await drawn;
       const reason = typeof content === "string" ? content : "The browser does not allow it: save the picture instead.";
-      this.say(`The picture was not copied. ${reason}`);
+      this.say(`${NOT_COPIED} ${reason}`);
     }
   }
 
   saveSvg() {
-    if (this.chart) this.save(`-${this.chart.kind}.svg`, new Blob([this.chart.svg], { type: "image/svg+xml" }));
+    if (!this.chart) return;
+    const { kind, svg } = this.chart;
+    this.save(`-${kind}.svg`, async () => new Blob([svg], { type: "image/svg+xml" }));
   }
 
   /** @returns {Record<string, string>} */

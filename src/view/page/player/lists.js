@@ -3,7 +3,7 @@
 import { button, element, labeled, reveal, setAttribute, setTabStop, setText, shape, useArrowKeys } from "./dom.js";
 import { eventMarker } from "./timeline.js";
 
-/** @import {Design, EventClass, TimelineEvent} from "./types.js" */
+/** @import {Design, EventClass, Objective, TimelineEvent} from "./types.js" */
 /** @import {Axis} from "./axis.js" */
 
 /** The most lines below a failure for the objectives whose worst case it is. */
@@ -105,6 +105,8 @@ export class ObjectiveList {
     this.node = element("div", "objectives", heading("Objectives", this.tally), this.list);
     /** @type {string[]} */
     this.dimmed = [];
+    /** @type {Set<string>} The objectives whose reasons the user has unfolded. */
+    this.unfolded = new Set();
     useArrowKeys(this.list);
   }
 
@@ -117,33 +119,12 @@ export class ObjectiveList {
     this.node.ariaBusy = "false";
     setText(this.tally, design?.tally ?? "");
     const items = (design?.objectives ?? []).map((objective) => {
-      const { name, verdict, word, value, result, used, when, remark, asks = "", reason = [] } = objective;
-      const level = element("span");
-      level.style.width = `${100 * used}%`;
-      const parts = [
-        element("span", "word", word),
-        element("span", "", objective.label ?? name),
-        element("b", "", value),
-        element("span", "used", level),
-        element("small", "asks", asks && `target: ${asks}`),
-      ];
-      if (remark) parts.splice(-1, 0, element("small", "", remark));
-      const earlier = before?.objectives.find((other) => other.name === name);
-      if (earlier && (earlier.value !== value || earlier.word !== word))
-        parts.push(element("small", "before", `before: ${earlier.word} ${earlier.value}`));
-      if (verdict === "missed") parts.push(...reason.map((line) => element("small", "", line)));
-      if (objective.caveats) parts.push(element("small", "", objective.caveats.join(" ")));
-      const hasReplay = design?.failures.some(({ caption }) => caption.when === when);
-      const classes = `objective ${verdict}`;
-      const node = hasReplay
-        ? button(classes, () => this.choose(when ?? ""), ...parts)
-        : element("div", classes, ...parts);
-      node.dataset.name = name;
-      node.title = [hasReplay ? `${result}. Click to replay the worst case.` : result, ...reason].join("\n");
-      return node;
+      const earlier = before?.objectives.find(({ name }) => name === objective.name);
+      const hasReplay = design?.failures.some(({ caption }) => caption.when === objective.when) ?? false;
+      const asks = element("small", "asks", objective.asks ? `target: ${objective.asks}` : "");
+      return element("div", "judgment", this.verdict(objective, earlier, hasReplay), asks, ...this.fold(objective));
     });
     const notes = [...(design?.notes ?? []), ...doubts].map((text) => element("p", "doubt", text));
-    if (items.length > 0) notes.push(element("p", "", "Bars: the share of each limit that is used."));
     this.list.replaceChildren(...items, ...notes);
     if (before?.inventory && before.inventory !== design?.inventory)
       this.list.prepend(element("p", "before", `before: ${before.inventory}`));
@@ -151,6 +132,49 @@ export class ObjectiveList {
     if (design?.overload) this.list.prepend(element("p", "overload", `▲ ${design.overload}`));
     setTabStop(this.list);
     this.dim(this.dimmed);
+  }
+
+  /**
+   * @param {Objective} objective
+   * @param {Objective | undefined} earlier The same before a change.
+   * @param {boolean} hasReplay Whether its worst case has one.
+   */
+  verdict({ name, label = name, verdict, word, value, result, used, when }, earlier, hasReplay) {
+    const level = element("span");
+    level.style.width = `${100 * used}%`;
+    const bar = element("span", "used", level);
+    bar.title = "The share of the limit that is used";
+    const parts = [element("span", "word", word), element("span", "", label), element("b", "", value), bar];
+    if (earlier && (earlier.value !== value || earlier.word !== word))
+      parts.push(element("small", "before", `before: ${earlier.word} ${earlier.value}`));
+    const classes = `objective ${verdict}`;
+    const node = hasReplay
+      ? button(classes, () => this.choose(when ?? ""), ...parts)
+      : element("div", classes, ...parts);
+    node.dataset.name = name;
+    node.title = hasReplay ? `${result}. Click to replay the worst case.` : result;
+    return node;
+  }
+
+  /**
+   * The reasons of a verdict, and the button that unfolds them. A summary would be out of reach of the arrow keys.
+   * @param {Objective} objective
+   */
+  fold({ name, label = name, remark, reason = [], caveats = [] }) {
+    const lines = [remark ?? "", ...reason, ...caveats].filter(Boolean);
+    if (lines.length === 0) return [];
+    const content = element("div", "folded", ...lines.map((line) => element("small", "", line)));
+    const draw = () => {
+      content.hidden = !this.unfolded.has(name);
+      toggle.ariaExpanded = String(!content.hidden);
+    };
+    const turn = () => {
+      if (!this.unfolded.delete(name)) this.unfolded.add(name);
+      draw();
+    };
+    const toggle = labeled(button("plain why", turn, "Why"), `Why: ${label}`);
+    draw();
+    return [toggle, content];
   }
 
   /** @param {string[]} names The objectives that do not cover the failure that is shown. */
@@ -164,7 +188,11 @@ export class ObjectiveList {
   /** Grays out the verdicts, which are those of an earlier design. */
   expire() {
     this.node.ariaBusy = "true";
-    setText(this.tally, "simulating…");
+  }
+
+  /** @param {boolean} isRunning Whether new verdicts are on their way, if those in the list have expired. */
+  showWait(isRunning) {
+    if (this.node.ariaBusy === "true") setText(this.tally, isRunning ? "simulating…" : "not simulated");
   }
 }
 

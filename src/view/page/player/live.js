@@ -14,8 +14,8 @@ import { Requests } from "./requests.js";
 import { TrialPanel } from "./trying.js";
 import { VerdictPane } from "./verdicts.js";
 
-/** @import {About, Control, Design, Editing, Explanation, Failure, ReplayAnswer, ReplayDocument} from "./types.js" */
-/** @import {Replaced, StudyAnswer, Target, Transport, WorkspaceStatus} from "./types.js" */
+/** @import {About, Control, Design, Editing, Explanation, Failure, Fix, ReplayAnswer} from "./types.js" */
+/** @import {Replaced, ReplayDocument, StudyAnswer, Target, Transport, WorkspaceStatus} from "./types.js" */
 
 /**
  * What the page shows. The history of the tab keeps it for a reload.
@@ -57,7 +57,8 @@ export class LiveHost {
     this.pools = new PoolTools(this.trying, editing);
     this.player.diagram.tools = this.pools;
     this.gallery = new Gallery(this.requests, {
-      save: (suffix, content) => (this.status?.problem ? this.refuseSave(suffix) : this.frame.save(suffix, content)),
+      save: (suffix, produce) => this.save(suffix, produce),
+      refuses: (failure) => this.refuses(failure),
       say: (text) => this.frame.say(text),
       prepareComparison: async () => {
         const changes = (await editing?.prepareComparison()) ?? [];
@@ -91,7 +92,8 @@ export class LiveHost {
 
     /** @type {WorkspaceStatus | undefined} */
     this.status = undefined;
-    this.variants = [""];
+    /** @type {About["tabs"]} */
+    this.designs = [];
     /** @type {Shown} */
     const shown = history.state?.shown ?? {};
     /** The view to return to, once all views are there. */
@@ -187,9 +189,19 @@ export class LiveHost {
 
   /** @param {number} index */
   selectDesign(index) {
-    this.variant = this.variants[index] ?? "";
+    this.variant = this.designs[index]?.variant ?? "";
     this.trying.use(this.triedValues());
+    this.showTabs();
     this.refresh().then(() => this.loadControls());
+  }
+
+  showTabs() {
+    const tabs = this.designs.map((tab) => {
+      const isTried = tab.variant === this.variant && this.trying.values.size > 0;
+      return { ...tab, title: tab.variant || "baseline", isTried };
+    });
+    const selected = tabs.findIndex(({ variant }) => variant === this.variant);
+    this.player.showTabs(tabs, selected);
   }
 
   /** @param {string} when */
@@ -271,6 +283,8 @@ export class LiveHost {
     player.main.ariaBusy = "true";
     this.listed = null;
     player.objectives.expire();
+    this.refusal = "";
+    this.showStatus();
     player.failures.node.ariaBusy = "true";
     await this.endEditedTrials();
     if (!this.requests.isCurrent("refresh", turn)) return;
@@ -355,17 +369,13 @@ export class LiveHost {
     document.title = about.title || (this.status?.file ?? "hadr");
     setText(player.title, document.title);
     this.frame.showWarnings(about.warnings);
-    this.variants = about.tabs.map(({ variant }) => variant);
+    this.designs = about.tabs;
     for (const variant of this.tried.keys()) {
-      if (!this.variants.includes(variant)) this.tried.delete(variant);
+      if (!this.designs.some((tab) => tab.variant === variant)) this.tried.delete(variant);
     }
     this.fixedSettings = about.settings;
     this.showTried();
-    const tabs = about.tabs.map((tab) => {
-      const isTried = tab.variant === this.variant && this.trying.values.size > 0;
-      return { ...tab, title: tab.variant || "baseline", isTried };
-    });
-    player.showTabs(tabs, this.variants.indexOf(this.variant));
+    this.showTabs();
     if (this.lacksFailure) {
       this.when = "";
       this.gallery.follow(undefined);
@@ -388,7 +398,7 @@ export class LiveHost {
     if (about.is_judged) {
       // Only a simulation gives the charts of a failure that the study does not list.
       const failures = player.failures.listed().filter(({ is_unlisted }) => !(is_unlisted && this.status?.is_result));
-      this.gallery.offer(failures, tabs.length > 1 && this.trying.values.size === 0);
+      this.gallery.offer(failures, this.designs.length > 1 && this.trying.values.size === 0);
       this.onVerdicts?.(answer);
     }
     const worst = design && decidingFailure(design);
@@ -485,6 +495,13 @@ export class LiveHost {
     this.choose(when);
   }
 
+  /** @param {Fix} fix */
+  tryFix({ settings }) {
+    this.trying.add(settings);
+    // The button of the fix goes with the verdicts that it was found for.
+    this.frame.reset.focus();
+  }
+
   resetTrial() {
     this.trying.change(() => this.trying.values.clear());
   }
@@ -508,23 +525,43 @@ export class LiveHost {
    * @param {string} route
    * @param {string} suffix
    */
-  async download(route, suffix) {
-    if (this.status?.problem) return this.refuseSave(suffix);
-    this.frame.say("Preparing the file…");
-    const changes = route === "deck" ? await this.gallery.currentChanges() : [];
-    this.frame.save(suffix, await this.requests.file(route, { changes: changes.join("\n") }));
+  download(route, suffix) {
+    this.save(suffix, async () => {
+      this.frame.say("Preparing the file…");
+      const changes = route === "deck" ? await this.gallery.currentChanges() : [];
+      return this.requests.file(route, { changes: changes.join("\n") });
+    });
   }
 
-  /** @param {string} suffix */
-  refuseSave(suffix) {
-    this.frame.save(suffix, HAS_ERRORS);
+  /**
+   * @param {string} suffix
+   * @param {() => Promise<Blob | string>} produce Gives the file of the chosen design, or the reason why there is none.
+   */
+  async save(suffix, produce) {
+    const name = this.frame.fileName(this.variant, suffix);
+    const failure = `${name} was not saved.`;
+    if (this.refuses(failure)) return;
+    const content = await produce();
+    if (typeof content === "string") this.frame.say(`${failure} ${content}`);
+    else this.frame.saveAs(name, content);
+  }
+
+  /**
+   * While the scenario has errors, the figures are those of an earlier text, and must not leave the page.
+   * @param {string} failure A sentence on what was not done, which is shown in that case.
+   */
+  refuses(failure) {
+    if (!this.status?.problem) return false;
+    this.frame.say(`${failure} ${HAS_ERRORS}`);
     this.refusedSave = this.frame.message.firstChild;
+    return true;
   }
 
   showStatus() {
     const problem = this.lost || (this.status?.problem ?? this.refusal);
     const isStale = this.isEdited || Boolean(this.lost || this.status?.problem);
     this.frame.showStatus(this.status, { problem, isStale, isLost: this.lost !== "" });
+    this.player.objectives.showWait(!this.lost && !this.refusal && !this.frame.isStopped);
   }
 }
 

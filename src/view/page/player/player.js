@@ -150,7 +150,6 @@ export class Player {
       .filter(Boolean)
       .join(" · ");
     setText(this.subtitle, notice || usual);
-    this.subtitle.title = notice || usual;
     this.subtitle.className = notice ? "notice" : "";
   }
 

@@ -7,8 +7,13 @@ import { heading } from "./lists.js";
 
 /** A slider that is dragged reports its value after this pause. */
 const DRAG_MILLISECONDS = 120;
-/** The sliders that are shown without being added. */
-const SUGGESTED = 3;
+/** The most sliders that are shown without being added: for the sizes of pools, and for other values. */
+const SUGGESTED_SIZES = 2;
+const SUGGESTED_OTHERS = 2;
+/** A reason names these entries as a whole, although their wait comes from the times in them. */
+const DETECTION = /\.(health_check|detect)$/;
+/** An `=` within a name in double quotes does not end the path. */
+const SETTING = /^((?:\."[^"]*"(?=[.=])|[^=])*)=(.*)$/s;
 
 export class TrialPanel {
   /**
@@ -23,8 +28,8 @@ export class TrialPanel {
     this.values = new Map();
     /** @type {Set<string>} The paths whose sliders the user has added. */
     this.added = new Set();
-    /** @type {string[]} The paths in the reasons of the verdicts, the most important first. */
-    this.deciding = [];
+    /** @type {Objective[]} Those whose reasons choose the first sliders. */
+    this.objectives = [];
     this.timer = 0;
 
     const reset = button("plain", () => this.change(() => this.values.clear()), "reset");
@@ -66,11 +71,11 @@ export class TrialPanel {
    * @param {Objective[]} objectives The missed ones first, and then the tightest.
    */
   suggest(objectives) {
-    const missed = objectives.filter(({ verdict }) => verdict === "missed");
-    const foremost = missed.flatMap(({ keys = [] }) => keys.slice(0, 1));
-    const deciding = [...foremost, ...objectives.flatMap(({ keys = [] }) => keys)];
-    if (this.values.size > 0 || deciding.join() === this.deciding.join()) return;
-    this.deciding = deciding;
+    const paths = (/** @type {Objective[]} */ all) => suggestions(this.controls, all).map(({ path }) => path);
+    if (this.values.size > 0) return;
+    const isSame = paths(objectives).join() === paths(this.objectives).join();
+    this.objectives = objectives;
+    if (isSame) return;
     this.fill();
   }
 
@@ -85,15 +90,25 @@ export class TrialPanel {
   }
 
   submit() {
-    // An `=` within a name in double quotes does not end the path.
-    const [, path = "", value] = /^((?:\."[^"]*"(?=[.=])|[^=])*)=(.*)$/.exec(this.field.value) ?? [];
-    if (value === undefined) {
+    const text = this.field.value;
+    if (!SETTING.test(text)) {
       this.field.setCustomValidity("Write it like services.web.instances=5");
       this.field.reportValidity();
       return;
     }
     this.field.value = "";
-    this.change(() => this.values.set(path.trim(), value.trim()));
+    this.add([text]);
+  }
+
+  /** @param {string[]} settings Each as PATH=VALUE. They are applied after the values that are being tried. */
+  add(settings) {
+    this.change(() => {
+      for (const setting of settings) {
+        const [, path = "", value = ""] = SETTING.exec(setting) ?? [];
+        this.values.delete(path.trim());
+        this.values.set(path.trim(), value.trim());
+      }
+    });
   }
 
   /**
@@ -134,7 +149,7 @@ export class TrialPanel {
 
   fill() {
     const { controls, values } = this;
-    const suggested = suggestions(controls, this.deciding);
+    const suggested = suggestions(controls, this.objectives);
     const chosen = controls.filter(({ path }) => this.added.has(path) || values.has(path));
     const shown = [...new Set([...suggested, ...chosen])].filter((one) => stepsWith(one, values.get(one.path)));
     const typed = [...values].filter(([path]) => !shown.some((control) => control.path === path));
@@ -180,13 +195,14 @@ export class TrialPanel {
       this.timer = window.setTimeout(this.onChange, DRAG_MILLISECONDS);
     });
     const node = element("label", "setting", element("span", "", label), shown, input);
-    node.title = `${path}, which is ${value} in the file`;
+    node.title = `${path}, which is ${value} ${control.is_default ? "by default" : "in the file"}`;
     return node;
   }
 
   /** @param {[string, string]} setting */
   typed([path, value]) {
-    const remove = button("plain", () => this.change(() => this.values.delete(path)), `${value} ✕`);
+    const remove = button("plain", () => this.change(() => this.values.delete(path)), `✕ ${value}`);
+    remove.title = value;
     return element("div", "setting", element("span", "", path), labeled(remove, `Remove ${path}`));
   }
 }
@@ -207,16 +223,49 @@ function stepsWith({ values }, tried) {
 }
 
 /**
- * The controls of the deciding paths; then the size of the largest pool, another of its values, and how long people take.
- * @param {Control[]} controls
- * @param {string[]} deciding A path can also be that of an entry, such as a service.
+ * The first sliders. They begin with the sizes of the pools in the reasons, or else that of the largest. Then comes the
+ * foremost value of each miss, such as its longest wait, and then the times of any verdict. If those are too few, they
+ * are followed by another value of the first pool, and by how long people take.
+ * @param {Control[]} controls The sizes come first, the largest pool before the others.
+ * @param {Objective[]} objectives The missed ones first, and then the tightest.
  */
-function suggestions(controls, deciding) {
-  const ofReasons = deciding.map((key) => controls.find(({ path }) => `${path}.`.startsWith(`${key}.`)));
-  const [first, ...others] = controls;
-  const owner = first?.path.replace(/\w+$/, "") ?? "";
+function suggestions(controls, objectives) {
+  const choices = controls.filter(({ is_premise }) => !is_premise);
+  const sizes = choices.filter(({ pools }) => pools.length > 0);
+  const others = choices.filter(({ pools }) => pools.length === 0);
+  const inReason = (/** @type {Objective} */ { keys = [] }, /** @type {Control[]} */ among) =>
+    keys.flatMap((key) => controlOf(key, among) ?? []);
+
+  const decidingSizes = objectives.flatMap((objective) => inReason(objective, sizes));
+  const shownSizes = firstDistinct(decidingSizes.length > 0 ? decidingSizes : sizes.slice(0, 1), SUGGESTED_SIZES);
+  const missed = objectives.filter(({ verdict }) => verdict === "missed");
+  const foremost = missed.map((objective) => inReason(objective, others)[0]);
+  const times = objectives
+    .flatMap((objective) => inReason(objective, others))
+    .filter(({ seconds }) => seconds !== null);
+  const owner = shownSizes[0]?.path.replace(/\w+$/, "") ?? "";
   const related = others.find(({ path }) => path.startsWith(owner));
   const human = others.find(({ path }) => path.startsWith("people.") && path.endsWith(".decide"));
-  const all = [...ofReasons, first, related, human ?? others.find(({ path }) => path.startsWith("users."))];
-  return [...new Set(all)].filter((control) => control !== undefined).slice(0, SUGGESTED);
+  const users = others.find(({ path }) => path.startsWith("users."));
+  return [...shownSizes, ...firstDistinct([...foremost, ...times, related, human ?? users], SUGGESTED_OTHERS)];
+}
+
+/**
+ * The control of a path in a reason. For a detection, it is that of its longest time.
+ * @param {string} key
+ * @param {Control[]} controls
+ */
+function controlOf(key, controls) {
+  const bare = (/** @type {string} */ path) => path.replaceAll('"', "");
+  if (!DETECTION.test(key)) return controls.find(({ path }) => bare(path) === bare(key));
+  const times = controls.filter(({ path, seconds }) => seconds !== null && bare(path).startsWith(`${bare(key)}.`));
+  return times.toSorted((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0))[0];
+}
+
+/**
+ * @param {(Control | undefined)[]} controls
+ * @param {number} most
+ */
+function firstDistinct(controls, most) {
+  return [...new Set(controls)].filter((control) => control !== undefined).slice(0, most);
 }

@@ -369,7 +369,20 @@
 /** @typedef {{doubts: string[], document: ReplayDocument}} ReplayAnswer */
 /** @typedef {{has_design: boolean, digests: (string | null)[]}} Replaced What each tried value replaces in the file. */
 /** @typedef {{kind: string, label: string, svg: string, why_hidden?: string}} Chart */
-/** @typedef {{group: string, path: string, label: string, value: string, values: string[], pools: string[]}} Control */
+
+/**
+ * A slider.
+ * @typedef {object} Control
+ * @property {string} group
+ * @property {string} path
+ * @property {string} label
+ * @property {string} value
+ * @property {string[]} values Its steps.
+ * @property {string[]} pools The services whose number of instances it sets.
+ * @property {number | null} seconds Its value, if that is a fixed time.
+ * @property {boolean} is_default
+ * @property {boolean} is_premise Whether it is a given fact, such as a repair time, rather than a choice of the design.
+ */
 
 /**
  * @typedef {object} StudyAnswer

@@ -13,7 +13,7 @@ const AWAITED = " awaits the annual estimate.";
 export class VerdictPane {
   /**
    * @param {Requests} requests
-   * @param {{watch: (when: string) => void, resume: () => void}} host
+   * @param {{watch: (when: string) => void, resume: () => void, tryFix: (fix: Fix) => void}} host
    * @param {Editing} [editing]
    */
   constructor(requests, host, editing) {
@@ -168,6 +168,7 @@ export class VerdictPane {
     const { proposal, verified, cost, caveats, settings, diff } = fix;
     const { editing } = this;
     const head = element("div", "actions", element("b", "", proposal));
+    if (settings.length > 0) head.append(button("action", () => this.host.tryFix(fix), "Try it"));
     // An editor takes the diff, and a server the settings.
     const isApplicable = (editing?.showLine ? diff : settings).length > 0;
     if (editing && isApplicable) head.append(button("action primary", () => editing.applyFix(fix), "Apply"));
