@@ -3,7 +3,7 @@
 use super::limits::{DEPTH, VALUES};
 use super::problem::{File, Problems, SourceRange};
 use super::tree::{Entry, Node, NodeKind, sorted};
-use granit_parser::{Event, Parser, ScalarStyle, ScanError, Span, StrInput};
+use granit_parser::{ErrorKind, Event, Parser, ScalarStyle, ScanError, Span, StrInput};
 use hadr_core::spelling::FirstSpellings;
 use hadr_core::value::WorkWindow;
 use std::borrow::Cow;
@@ -27,20 +27,38 @@ pub fn documents<'t>(file: File, text: &'t str, problems: &mut Problems) -> Opti
         problems.error(place, "the file contains a null character", "save it as text in UTF-8");
         return None;
     }
-    let mut options = granit_parser::Options::default();
-    options.flow_nesting_limit = DEPTH;
-    options.block_nesting_limit = DEPTH;
-    let events = Parser::new_from_str_with_options(text, options);
     TreeBuilder {
         file,
         text,
-        events,
+        events: parser(text),
         anchors: HashMap::new(),
         spellings: FirstSpellings::default(),
         values: 0,
         problems,
     }
     .documents()
+}
+
+fn parser(text: &str) -> Parser<'_, StrInput<'_>> {
+    let mut options = granit_parser::Options::default();
+    options.flow_nesting_limit = DEPTH;
+    options.block_nesting_limit = DEPTH;
+    Parser::new_from_str_with_options(text, options)
+}
+
+/// Returns the error for a bracket that opens above the line of an `error`, and is never closed. The parser takes the
+/// lines after such a bracket for its content, and so stumbles only in one of them.
+fn unclosed_bracket(text: &str, error: &ScanError) -> Option<ScanError> {
+    if matches!(error.kind(), ErrorKind::UnclosedFlowCollection { .. }) {
+        return None;
+    }
+    let end_of_previous_line = text.get(..error.marker().byte_offset()?)?.rfind(['\n', '\r'])?;
+    let earlier = parser(&text[..end_of_previous_line]).find_map(Result::err)?;
+    let ErrorKind::UnclosedFlowCollection { open, .. } = earlier.kind() else { return None };
+    let close = if *open == '{' { '}' } else { ']' };
+    let rest = text.get(earlier.marker().byte_offset()?..)?;
+    let is_unclosed = rest.matches(*open).count() > rest.matches(close).count();
+    is_unclosed.then_some(earlier)
 }
 
 /// Builds trees from the events of the YAML parser. Its methods return `None` once they have reported an error.
@@ -99,6 +117,8 @@ impl<'t> TreeBuilder<'t, '_> {
     }
 
     fn syntax_error<T>(&mut self, error: &ScanError) -> Option<T> {
+        let bracket = unclosed_bracket(self.text, error);
+        let error = bracket.as_ref().unwrap_or(error);
         let start = error.marker().byte_offset().unwrap_or_default() as u32;
         let place = SourceRange { file: self.file, start, end: start + 1 };
         let info = error.info();
