@@ -3,6 +3,7 @@
 //! Each name must mean something of the right sort: for example, `crash` takes instances, and `outage` takes places.
 
 use super::{Checker, places};
+use crate::grammar::hint::code;
 use crate::model::{Combination, Event, InstanceName, Objective, Scenario, Service};
 use crate::query::find::{
     HostStack, ResolveError, per_place_services, recovery_stacks, resolve_name, site, split_target, zones_or_self,
@@ -127,10 +128,47 @@ fn check_event(checker: &mut Checker<'_>, path: &str, event: &Event) {
                 "a failover has no duration, so remove `for`, and add a later event with `fail_back: {}`",
                 split_target(name).0
             ),
+            None if !event.orders.maintain.is_empty() => {
+                "remove it: the time for one instance is the `duration` of an entry under `maintenance`".into()
+            }
             None => "only `crash`, `kill`, `outage`, `destroy`, `cut`, `drain` and `demand` have a duration".into(),
         };
         checker.without_effect(path, "for", &help);
     }
+}
+
+/// Checks a name under `maintain`, which authors often take for that of the component to be maintained.
+pub fn check_maintenance(checker: &mut Checker<'_>, path: &str, name: &str) {
+    let scenario = checker.scenario;
+    let is_place = site(scenario, name).is_some();
+    let is_component = is_place || is_service(name, scenario);
+    if scenario.maintenance.contains_key(name) || !is_component || checker.is_broken("maintenance") {
+        return checker.check_known(path, name, "maintenance", &scenario.maintenance);
+    }
+    let (service, instance) = split_target(name);
+    let covering = scenario.maintenance.iter().find(|(_, maintenance)| {
+        maintenance.of.iter().any(|maintained| without_place(maintained) == without_place(service))
+    });
+    let mut help = match covering {
+        Some((maintenance, _)) => format!("to maintain all its instances in turn, write {}", quote(maintenance)),
+        None if is_place => {
+            format!(
+                "to move work away from a place, an incident has {}; `outage` then stops it",
+                code(&format!("drain: {name}"))
+            )
+        }
+        None => {
+            let entry = code(&format!("maintenance: {{patching: {{of: {service}, duration: 20 min}}}}"));
+            format!("to maintain all its instances in turn, define an entry like {entry}, and name that")
+        }
+    };
+    if instance.is_some() {
+        let kill = code(&format!("kill: {name}"));
+        help += &format!(
+            "; to stop only this one, an incident has {kill} with `for`, after a `fail_over` if it is a primary"
+        );
+    }
+    checker.error(path, format!("{} is not an entry of `maintenance`", quote(name)), help);
 }
 
 /// Whether a name is meant as that of a service or of an instance.

@@ -3,7 +3,7 @@
 //! Each name of a service that resolves becomes an [`Edge`] from the caller to that service. The other checks use these
 //! edges to find cycles, unreachable services and mismatched units.
 
-use super::{Checker, places, targets};
+use super::{Checker, events, places, targets};
 use crate::expand::complete::Reference;
 use crate::model::{Link, Map, Need, Scenario, Users};
 use crate::query::equal_sites::RepeatedSites;
@@ -49,7 +49,7 @@ pub fn check_others<'s>(checker: &mut Checker<'s>) -> Vec<Edge<'s>> {
             "FeatureName" => checker.check_known(path, name, "feature", &scenario.features),
             "PersonName" => checker.check_known(path, name, "person", &scenario.people),
             "PromoterName" if name == "nobody" => {}
-            "MaintenanceName" => checker.check_known(path, name, "maintenance", &scenario.maintenance),
+            "MaintenanceName" => events::check_maintenance(checker, path, name),
             "ReleaseName" => checker.check_known(path, name, "release", &scenario.bad_releases),
             "SparesName" => checker.check_known(path, name, "spare", &scenario.spares),
             "RunbookName" => checker.check_known(path, name, "runbook", &scenario.runbooks),

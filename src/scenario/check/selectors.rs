@@ -157,7 +157,8 @@ fn help(text: &str, scenario: &Scenario) -> String {
     let in_place = spellings.iter().map(String::as_str).find(|spelling| without_site(spelling) == text);
     match in_place.or_else(|| nearest(text, spellings.iter().map(String::as_str))) {
         Some(meant) => format!("did you mean {}?", quote(meant)),
-        None if text == "corruption" => "write `data`, which covers corruptions".into(),
+        None if ["corruption", "ransomware"].contains(&text) => "write `data`, which covers corruptions".into(),
+        None if ["server", "node", "host"].contains(&text) => "write `instance`, which covers any one server".into(),
         None => "write a kind such as `site`, or the name of a place, link, service, instance or incident".into(),
     }
 }

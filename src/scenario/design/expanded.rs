@@ -13,7 +13,8 @@ use crate::expand::repeat::{self, Counts};
 use crate::expand::shared::{self, Takers};
 use crate::expand::shorthands::CountsPerPlace;
 use crate::expand::{
-    data, documented, load_units, merge, min_available, notice, overload, profile, recovery_order, shorthands, takes,
+    data, documented, events, load_units, merge, min_available, notice, overload, profile, recovery_order, shorthands,
+    takes,
 };
 use crate::grammar::shape;
 use crate::model::order::FileOrder;
@@ -74,6 +75,7 @@ impl<'t> ExpandedDesign<'t> {
         shorthands::expand(&mut tree, budget, problems)?;
         let carriers = managed::add_carriers(&mut tree, problems);
         merge::add_implied(&mut tree);
+        events::sort_by_kind(&mut tree, &counts);
         let takers = shared::inherit(&mut tree, budget, problems)?;
         // The design is built once as stated, and once more for each sample of its uncertain durations.
         total.add(&tree, 1 + guess::count(&tree), problems)?;

@@ -6,14 +6,14 @@
 
 use super::data;
 use super::merge::merge;
-use crate::grammar::hint;
+use crate::grammar::hint::{self, SUGGESTED};
 use crate::grammar::path::without_places;
 use crate::grammar::shape::{Field, NEVER, Object, Shape};
 use crate::model::without_place;
 use crate::syntax::problem::{File, Problems, SourceRange};
 use crate::syntax::tree::{Entry, Node, NodeKind};
 use hadr_core::phrase::{all, either, nearest, quote};
-use hadr_core::value::Law;
+use hadr_core::value::{Law, Span};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeSet, HashMap};
 
@@ -259,7 +259,8 @@ impl<'p> Completer<'p> {
         }
         let is_stated = |word: &String| node.get(word).is_some_and(|value| value.kind != NodeKind::List(Vec::new()));
         if !object.any_of.is_empty() && broken_keys.is_empty() && !object.any_of.iter().any(is_stated) {
-            let words = either(&object.any_of);
+            let keys = either(object.any_of.iter().take(SUGGESTED));
+            let words = if object.any_of.len() > SUGGESTED { format!("a key such as {keys}") } else { keys };
             let help = if object.name == "step" { hint::STEPS } else { "" };
             self.problems.error(place, format!("{} requires {words}", quote(name)), help);
         }
@@ -393,17 +394,7 @@ impl<'p> Completer<'p> {
             // A product whose entry is `false`, such as `none`, removes the object.
             Some(NodeKind::Bool(false)) => node.kind = NodeKind::Null,
             _ => {
-                let meant = meant_products(section, name);
-                let help = if section == "failover" && name == "manual" {
-                    "name the person who decides, as in `failover: {decided_by: on-call}`".into()
-                } else if section == "failover" && SEVERAL_WRITERS.iter().any(|word| name.to_lowercase().contains(word))
-                {
-                    "for several writable copies, start from the template: `hadr init active-active`".into()
-                } else if meant.is_empty() {
-                    format!("write {}", either(data::products(section)))
-                } else {
-                    format!("did you mean {}?", either(meant))
-                };
+                let help = unknown_product_help(section, name);
                 self.problems.error(like.place, format!("unknown product {}", quote(name)), help);
             }
         }
@@ -418,6 +409,38 @@ fn empty_value(shape: &Shape, owner_place: SourceRange) -> Option<Node<'static>>
         Shape::Names(_) => Some(Node::empty(SourceRange::IMPLIED)),
         Shape::List(_, None) => Some(Node::new(SourceRange::IMPLIED, NodeKind::List(Vec::new()))),
         _ => None,
+    }
+}
+
+/// Returns the help for a name that is no product of a section, such as `failover`.
+fn unknown_product_help(section: &str, name: &str) -> String {
+    let is_time = name.parse::<Span>().is_ok();
+    match (section, name) {
+        ("failover", "manual") => "name the person who decides, as in `failover: {decided_by: on-call}`".into(),
+        ("failover", "automatic" | "auto") => "write `active-passive`, or name a product of docs/products.md".into(),
+        ("failover", _) if is_time => format!("for the whole time, write `{{like: active-passive, takes: {name}}}`"),
+        ("failover", _) if SEVERAL_WRITERS.iter().any(|word| name.to_lowercase().contains(word)) => {
+            "for several writable copies, start from the template: `hadr init active-active`".into()
+        }
+        ("health_check", _) if is_time => format!(
+            "for the time between checks, or the time to detect a failure: write `{{interval: {name}}}` or \
+             `{{noticed_after: {name}}}`"
+        ),
+        _ => {
+            let meant = meant_products(section, name);
+            if !meant.is_empty() {
+                format!("did you mean {}?", hint::examples(meant.into_iter()))
+            } else if data::products(section).count() <= SUGGESTED {
+                format!("write {}", either(data::products(section)))
+            } else {
+                let own = if section == "failover" {
+                    "{like: active-passive, takes: 1 min}"
+                } else {
+                    "{noticed_after: 30 s}"
+                };
+                format!("name a product of docs/products.md, or state its time like `{own}`")
+            }
+        }
     }
 }
 

@@ -4,6 +4,7 @@
 //! This file also expands `in_each` into a service for each place, and adds the entries that other keys imply.
 
 use super::health_checks;
+use crate::grammar::hint::IDLE_POOL;
 use crate::grammar::proposal::{code, yaml};
 use crate::query::stored_on;
 use crate::syntax::limits::Budget;
@@ -281,11 +282,14 @@ fn reject_counts_per_place(service: &mut Entry<'_>, each: &Node<'_>, problems: &
             None => is_complete = false,
         }
     }
-    let help = if is_complete && !places.entries().is_empty() {
+    let mut help = if is_complete && !places.entries().is_empty() {
         format!("replace it and `in_each` with {}", code(&format!("in_each: {}", yaml(&places))))
     } else {
-        "give each place of `in_each` its own `instances`".into()
+        "give each place of `in_each` its own `instances`".to_owned()
     };
+    if counts.pairs().any(|count| count.value.text() == Some("0")) {
+        help += &format!("; {IDLE_POOL}");
+    }
     let place = counts.place;
     problems.error(place, format!("{} has both `in_each` and a count for each place", quote(&service.name)), help);
     service.value.put(Entry::new("instances", place, Node::broken(place)));

@@ -9,6 +9,7 @@
 pub(crate) mod complete;
 pub(crate) mod data;
 pub(crate) mod documented;
+pub(crate) mod events;
 pub(crate) mod families;
 pub(crate) mod guess;
 mod health_checks;

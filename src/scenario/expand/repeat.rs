@@ -26,7 +26,7 @@ impl Counts {
     }
 
     /// Returns the sites of a repeated place, or nothing for any other place.
-    fn sites(&self, place: &str) -> Vec<String> {
+    pub(super) fn sites(&self, place: &str) -> Vec<String> {
         (1..=self.0.get(place).copied().unwrap_or(0)).map(|number| numbered_site(place, number)).collect()
     }
 

@@ -68,7 +68,7 @@ pub fn expand(design: &mut Node<'_>, budget: &mut Budget, problems: &mut Problem
     Some(())
 }
 
-fn section<'d, 't>(design: &'d mut Node<'t>, name: &str) -> &'d mut [Entry<'t>] {
+pub(super) fn section<'d, 't>(design: &'d mut Node<'t>, name: &str) -> &'d mut [Entry<'t>] {
     design.get_mut(name).map_or(&mut [], |section| section.value.entries_mut())
 }
 

@@ -6,12 +6,14 @@
 
 use super::failure_rate;
 pub use super::proposal::code;
-use super::proposal::{long_form, value_proposal};
+use super::proposal::{long_form, value_proposal, yaml};
 use super::shape::{Field, Object, Shape, Text};
 use crate::syntax::tree::{Entry, Node, NodeKind};
 use hadr_core::phrase::{either, nearest, quote};
 use hadr_core::value::{self, Moment, Share};
 
+/// The most keys, keywords or products that a message offers.
+pub const SUGGESTED: usize = 5;
 /// The help for `when` on an objective.
 pub const AFTER: &str = "did you mean `after`? It takes a kind of failure or a name, as in `after: site east`";
 /// The keys with which users try to state a response time, which is not modeled.
@@ -20,6 +22,9 @@ pub const NO_LATENCY: &str = "remove it: response times are not modeled; an obje
 /// The help for a runbook step without an action.
 pub const STEPS: &str =
     "a step that only takes time needs a `title`; one that sends users to their `fallback` is `{redirect: USERS}`";
+/// The help for a pool that has no instances until it is needed.
+pub const IDLE_POOL: &str =
+    "a pool that runs only after a failover has its full `instances`, `standby: cold` and a `start`";
 pub const WITHOUT_DEPENDENCY: &str = "a caller that works without a dependency is degraded";
 
 /// Returns help for an alternative that is written without its value, as in `standby: warm`.
@@ -110,7 +115,30 @@ pub fn keys(object: &Object, key: &str) -> String {
         let ends = "}".repeat(key.matches('.').count());
         return format!("write {}", code(&format!("{}: …{ends}", key.replace('.', ": {"))));
     }
-    format!("write {}", either(object.words().filter(|word| *word != "guessed")))
+    let known: Vec<&str> = object.words().filter(|word| *word != "guessed").collect();
+    if known.len() > SUGGESTED {
+        return "no key has a similar name: look for another in docs/reference/scenario.md, or remove it".into();
+    }
+    format!("write {}", either(known))
+}
+
+/// Lists alternatives as "`a` or `b`". If there are many, the first ones are given as examples.
+pub fn examples<'w>(words: impl Iterator<Item = &'w str>) -> String {
+    let words: Vec<&str> = words.collect();
+    if words.len() > SUGGESTED { format!("one such as {}", either(&words[..SUGGESTED])) } else { either(words) }
+}
+
+/// Returns help for an object in a list, where a map of names is expected.
+pub fn unnamed_entry(item: &Node<'_>) -> Option<String> {
+    // In `- web: {instances: 2}`, the name is there already.
+    let has_name = matches!(item.entries(), [only] if matches!(only.value.kind, NodeKind::Map(_)));
+    if has_name || item.entries().is_empty() {
+        return None;
+    }
+    let mut settings = item.clone();
+    let name = settings.take("name").map_or_else(|| "NAME".to_owned(), |name| yaml(&name.value));
+    let entry = code(&format!("{name}: {}", yaml(&settings)));
+    Some(format!("these entries form a map instead of a list, so each has a name and no `-`, like {entry}"))
 }
 
 /// Returns help for a word that is not an alternative of a choice. The word may be a valid value for an alternative, as
@@ -143,7 +171,10 @@ pub fn alternatives(choice: &Object, word: &str) -> String {
         }
         None if choice.field("$number").is_some() && count.is_some() => format!("write {}", either(count)),
         None if choice.field("$number").is_some() => format!("write a number, or {}", either(choice.words())),
-        None => format!("write {}", either(choice.words())),
+        None if choice.name == "via" => {
+            format!("write {}; a global proxy or an anycast address is a load balancer", either(choice.words()))
+        }
+        None => format!("write {}", examples(choice.words())),
     }
 }
 

@@ -15,4 +15,5 @@ pub(crate) mod proposal;
 mod rewrite;
 pub mod shape;
 pub(crate) mod shared_options;
+mod similar_keys;
 mod unknown_key;

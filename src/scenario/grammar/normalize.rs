@@ -12,11 +12,11 @@ use super::proposal::{proposal, value_proposal, yaml};
 use super::rewrite::Rewriter;
 use super::shape::{self, BOOLEANS, Field, NEVER, Object, Shape};
 use super::unknown_key::{self, EnclosingObject};
-use super::{failure_rate, hint, lint, shared_options};
+use super::{failure_rate, hint, lint, shared_options, similar_keys};
 use crate::syntax::limits;
 use crate::syntax::problem::{Problems, SourceRange};
 use crate::syntax::tree::{Entry, Node, NodeKind, sorted};
-use hadr_core::phrase::{nearest, quote};
+use hadr_core::phrase::{nearest, quote, some_of};
 use hadr_core::value::{self, Amount, Span, same_word};
 
 /// The size of an object, in values, from which its errors get no detailed help. That help repeats the values around
@@ -130,7 +130,8 @@ impl Normalizer<'_> {
                 let mut entries = Vec::with_capacity(items.len());
                 for item in items {
                     let (NodeKind::Text(name) | NodeKind::Number(name)) = item.kind else {
-                        return self.unexpected(&item, NAME);
+                        let help = hint::unnamed_entry(&item);
+                        return self.unexpected(&item, Expected { help: help.as_deref().unwrap_or(NAME.help), ..NAME });
                     };
                     entries.push(Entry::new(name, item.place, Node::empty(item.place)));
                 }
@@ -286,18 +287,23 @@ impl Normalizer<'_> {
             }
         }
 
-        let unstated_keys = owner.object.words().filter(|word| owner.node.get(word).is_none());
         if is_small && let Some(help) = unknown_key::equivalent(owner, entry) {
             entry.value = self.broken(entry.place, message, help);
         } else if let Some(field) = synonyms.first() {
             // The value is kept, so that its errors are reported in the same pass.
             self.problems.error(entry.place, message, format!("rename it to {}", quote(&field.name)));
             entry.name = field.name.as_str().into();
-        } else if let Some(meant) = nearest(&entry.name, unstated_keys) {
-            entry.name = meant.into();
-            entry.value = self.broken(entry.place, message, format!("did you mean {}?", quote(meant)));
         } else {
-            entry.value = self.broken(entry.place, message, hint::keys(owner.object, &entry.name));
+            let suggestion = if is_small { similar_keys::suggest(owner, entry) } else { None };
+            let is_exact = suggestion.as_ref().is_some_and(|suggestion| suggestion.is_exact);
+            let unstated_keys = owner.object.words().filter(|word| owner.node.get(word).is_none());
+            let help = if !is_exact && let Some(meant) = nearest(&entry.name, unstated_keys) {
+                entry.name = meant.into();
+                format!("did you mean {}?", quote(meant))
+            } else {
+                suggestion.map_or_else(|| hint::keys(owner.object, &entry.name), |suggestion| suggestion.help)
+            };
+            entry.value = self.broken(entry.place, message, help);
         }
     }
 
@@ -374,7 +380,7 @@ impl Normalizer<'_> {
         }
         let unnamed = choice.fields.iter().filter(|field| field.name.starts_with('$'));
         let forms = unnamed.map(|field| expected(&field.shape).what.to_owned()).chain(choice.words().map(quote));
-        let what = format!("one of {}", forms.collect::<Vec<_>>().join(", "));
+        let what = format!("one of {}", some_of(forms, hint::SUGGESTED));
         self.unexpected(node, Expected { what: &what, help: "write exactly one of them" })
     }
 

@@ -79,6 +79,7 @@ fn help<'o>(key: &str, options: impl Iterator<Item = &'o str>, choice: &Object) 
     let options = Vec::from_iter(options);
     match nearest(key, options.iter().copied()) {
         _ if key == "when" && options.contains(&"after") => hint::AFTER.into(),
+        _ if ["service", "services", "users"].contains(&key) && options.contains(&"of") => "did you mean `of`?".into(),
         _ if !owners.is_empty() => format!("remove it: it is an option of {}", all(owners)),
         Some(meant) => format!("did you mean {}?", quote(meant)),
         None => hint::alternatives(choice, key),

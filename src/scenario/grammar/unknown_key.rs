@@ -5,7 +5,7 @@
 //! such as `service`.
 
 use super::failure_rate;
-use super::hint::{AFTER, LATENCY, NO_LATENCY, WITHOUT_DEPENDENCY, code};
+use super::hint::{AFTER, IDLE_POOL, LATENCY, NO_LATENCY, WITHOUT_DEPENDENCY, code};
 use super::proposal::{proposal, yaml};
 use super::rewrite::{Rewriter, Route, routes};
 use super::shape::{self, BOOLEANS, Field, Object};
@@ -21,6 +21,9 @@ const SYNONYMS: &[(&str, &[&str], &str)] = &[
     ("scenario", &["sites", "regions", "datacenters", "locations"], "places"),
     ("scenario", &["variants", "alternatives"], "what_if"),
     ("scenario", &["slo", "slos", "targets", "goals"], "objectives"),
+    ("scenario", &["events", "scenarios", "drills", "tests"], "incidents"),
+    ("scenario", &["components", "applications"], "services"),
+    ("scenario", &["operators", "teams"], "people"),
     ("scenario", &["name"], "title"),
     ("scenario", &["defaults"], "assume"),
     ("place", &["azs", "availability_zones", "racks", "rooms"], "zones"),
@@ -38,6 +41,7 @@ const SYNONYMS: &[(&str, &[&str], &str)] = &[
     ("data", &["rate", "speed", "bandwidth", "restore_rate"], "throughput"),
     ("service", &RESTORE_TIME, "restore"),
     ("service", &["corruption"], "corruptions"),
+    ("service", &START_TIME, "start"),
     ("copy", &RESTORE_TIME, "restore"),
     ("copy", &["rpo"], "lag"),
     ("backup", &["to", "site", "location"], "in"),
@@ -45,6 +49,7 @@ const SYNONYMS: &[(&str, &[&str], &str)] = &[
     ("restore", &["time", "takes"], "duration"),
     ("restore", &["source", "backup"], "from"),
     ("autoscale", &["takes", "duration", "warmup"], "delay"),
+    ("autoscale", &START_TIME, "delay"),
     ("users", &["site", "place", "location"], "in"),
     ("users", &["failover"], "via"),
     ("users", &["backup", "secondary", "failover"], "fallback"),
@@ -53,6 +58,8 @@ const SYNONYMS: &[(&str, &[&str], &str)] = &[
     ("users", &["cost"], "downtime_cost"),
     ("person", &["response_time", "sla"], "response"),
     ("maintenance", &["window", "when", "hours"], "at"),
+    ("maintenance", &["service", "services"], "of"),
+    ("bad_release", &["service", "services"], "of"),
     ("runbook", &["window"], "at"),
     ("step", &["name", "description", "task", "do"], "title"),
     ("step", &["wait", "sleep", "takes"], "duration"),
@@ -61,7 +68,9 @@ const SYNONYMS: &[(&str, &[&str], &str)] = &[
     ("failover", &TOTAL_TIME, "takes"),
     ("health_check", &["failures", "fall", "failure_threshold"], "unhealthy_threshold"),
     ("health_check", &TOTAL_TIME, "noticed_after"),
+    ("health_check", &RECONNECT_TIME, "noticed_after"),
     ("entry_client", &TOTAL_TIME, "noticed_after"),
+    ("entry_client", &RECONNECT_TIME, "noticed_after"),
     ("event", &["duration", "lasts"], "for"),
     ("event", &["time", "when"], "at"),
     ("event", &["evacuate"], "drain"),
@@ -75,6 +84,8 @@ const SYNONYMS: &[(&str, &[&str], &str)] = &[
 /// Names for the whole time of a recovery.
 const TOTAL_TIME: [&str; 4] = ["takes", "time", "duration", "failover_time"];
 const RESTORE_TIME: [&str; 4] = ["restore_time", "restore_duration", "time_to_restore", "recovery_time"];
+const RECONNECT_TIME: [&str; 3] = ["reconnect", "reconnect_time", "reconnect_after"];
+const START_TIME: [&str; 4] = ["startup", "startup_time", "boot", "boot_time"];
 
 /// Keys of a service that show that it has a primary, although it lacks `failover`.
 const KEYS_OF_PRIMARY: [&str; 18] = [
@@ -110,13 +121,25 @@ pub struct EnclosingObject<'a, 't> {
 /// Returns the fields of an object that an unknown key is a synonym of.
 pub fn synonyms(object: &'static Object, key: &str) -> Vec<&'static Field> {
     let mut fields: Vec<&Field> = object.fields.iter().filter(|field| value::same_word(&field.name, key)).collect();
+    fields.extend(right_keys(object, key).into_iter().filter_map(|right_key| object.field(right_key)));
+    fields
+}
+
+/// Whether an unknown key is a common wrong name for a field of an object.
+pub fn is_synonym(key: &str, object: &Object, field: &Field) -> bool {
+    right_keys(object, key).contains(&field.name.as_str())
+}
+
+/// Returns the keys that [`SYNONYMS`] has for a wrong key in an object.
+fn right_keys(object: &Object, key: &str) -> Vec<&'static str> {
+    let mut keys = Vec::new();
     for (kind, wrong_keys, right_key) in SYNONYMS {
         let applies_to_object = kind.is_empty() || *kind == object.name;
         if applies_to_object && wrong_keys.contains(&key) {
-            fields.extend(object.field(right_key));
+            keys.push(*right_key);
         }
     }
-    fields
+    keys
 }
 
 /// Returns help for an unknown key that is expressed in another way, or at another level.
@@ -301,7 +324,10 @@ fn service_advice(owner: &Node<'_>, entry: &Entry<'_>, value: String) -> Option<
     };
     let is_per_site = entry.value.entries().len() > 1 && entry.value.entries().iter().all(is_mode);
     Some(match &*entry.name {
-        "managed" => "remove it: a service with an `sla` is a managed one".into(),
+        "managed" | "external" | "saas" => "remove it: a service with an `sla` is a managed one".into(),
+        "description" | "notes" | "owner" => {
+            format!("move it to the facts that reports show: `details: {{{}: …}}`", entry.name)
+        }
         "size" if value::count(&value).is_some() => format!("write `instances: {value}`"),
         "size" if owner.get("runs_on").is_some() => {
             format!(
@@ -444,11 +470,23 @@ fn other_advice(kind: &str, owner: &Node<'_>, entry: &Entry<'_>, value: &str) ->
             let rate = code(&format!("corruptions: {{ransomware: {{mtbf: {mtbf}}}}}"));
             format!("corruption strikes all instances of a service together, so give the service {rate}")
         }
+        ("scenario", "description" | "notes" | "comment") => {
+            "make it a comment after `#`; reports show the `title`, the `question` and the `sources`".into()
+        }
+        ("maintenance", "rolling") => {
+            "remove it: maintenance is always rolling, and takes `max_unavailable` instances at a time".into()
+        }
+        ("autoscale", "min") if value == "0" => format!("remove it: {IDLE_POOL}"),
         ("autoscale", "min") => format!("move it to the service, whose size is the minimum: `instances: {value}`"),
         ("availability" | "feature", key) if LATENCY.contains(&key) => NO_LATENCY.into(),
         ("link", "round_trip" | "rtt" | "ping") => "state half of it as `latency`, which is the time one way".into(),
         ("copy", "cost" | "cost_each" | "price") => {
             format!("move it to the service, as `standby_cost_each: {value}`, which prices each standby and copy")
+        }
+        ("copy", "failover" | "automatic") if value == "automatic" || entry.value.kind == NodeKind::Bool(true) => {
+            "only an operator promotes a copy; for an automatic failover, replace the copy with an instance \
+             there, as `instances: {main: 2, dr: 1}` has, and state its lag in `failover.replication`"
+                .into()
         }
         ("copy", "promotion" | "takes" | "failover") => {
             "state the time in the `failover` of the service, as `promotion: {cross_site: TIME}`; the wait for a person \

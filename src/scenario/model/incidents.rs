@@ -23,10 +23,11 @@ pub struct Event {
     #[serde(rename = "for")]
     pub lasts: Option<Span>,
     /// A server fails and stops responding. The name of a service means all its instances, except its `copies`.
+    /// For a place it means `outage`, and for a link `cut`.
     pub crash: Vec<InstanceName>,
     /// Only the process dies, so its server refuses connections at once.
     pub kill: Vec<InstanceName>,
-    /// A site or zone is down, and returns with its data.
+    /// A site or zone is down, and returns with its data. For a service it means `crash`, and for a link `cut`.
     pub outage: Vec<PlaceName>,
     /// A site, zone, instance or service is lost with its data and backups. It returns empty after `for`. A place takes
     /// precedence over a service of the same name.

@@ -133,7 +133,7 @@ fn other_keys_point_to_their_equivalent() {
     for (keys, expected) in [
         ("instances: 3, failover: {product: patroni}", "`like: patroni`"),
         ("failover: {witness: true}", "`managed`"),
-        ("failover: oracle-rac", "`always-on`*`sql-mirroring`"),
+        ("failover: oracle-rac", "docs/products.md*`{like: active-passive, takes: 1 min}`"),
         ("repair: 4h", "`mttr: 4h`"),
         ("cost: $5/h", "`cost_each: $5/h`"),
         ("members: [db], cost_each: $5/h", "`cost_each` has no effect"),

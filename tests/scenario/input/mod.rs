@@ -1,5 +1,6 @@
 //! Input as users write it: it is read as intended, gives a warning, or is rejected with a hint that works.
 
+mod events;
 mod facts;
 mod files;
 mod fixes;
@@ -11,6 +12,7 @@ mod mutator;
 mod precedence;
 mod settings;
 mod short_forms;
+mod similar_keys;
 mod spellings;
 
 use crate::support::try_read;
