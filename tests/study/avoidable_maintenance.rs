@@ -1,6 +1,6 @@
 //! A maintenance aborts a backup only once in a row, if their unstated times could keep the two apart.
 
-use crate::support::{RunOptions, Tolerance, assert_near, figure, read, run, run_mean_times};
+use crate::support::{RunOptions, Tolerance, assert_near, assert_says, figure, read, run, run_mean_times};
 use hadr::results::{Metric, Report};
 use hadr_core::seconds::{DAY, HOUR, MINUTE};
 
@@ -41,6 +41,16 @@ fn one_round_aborts_a_backup() {
         assert_near!(report.objectives[0].value, 4.25 * HOUR, SECOND, "{settings:?}");
         assert_near!(report.objectives[1].value, loss, SECOND, "{settings:?}");
         assert_near!(report.disasters[0].services[0].worst, loss, SECOND, "{settings:?}");
+    }
+}
+
+#[test]
+fn the_reason_says_which_time_is_not_fixed() {
+    for (settings, cause) in [
+        (&[][..], "backup tape has no fixed time, so maintenance reboot can abort it"),
+        (&[NO_WINDOW, STATED_START], "maintenance reboot has no fixed time, so it can abort backup tape"),
+    ] {
+        assert_says(&hadr_view::TextStyle::new(false).answer(&report(settings)), &[cause]);
     }
 }
 

@@ -102,7 +102,7 @@ impl PathContext<'_> {
             }
             Fault::NoHost { pool, shortage: HostShortage::NotAllowed } => self.remedy_for_placement(service, *pool),
             Fault::Down { up: 0, causes } if causes.is_empty() => self.remedy_for_start(service, ranked),
-            Fault::Down { up: 0, causes } => self.remedy_for_outage(&obstacle.chain, subject, causes),
+            Fault::Down { up: 0, causes } => self.remedy_for_outage(&obstacle.chain, ranked, subject, causes),
             _ => None,
         }
     }
@@ -155,26 +155,63 @@ impl PathContext<'_> {
         Some(fallbacks.chain(users.split.keys()).chain(users.needs.keys()).chain(of_features).cloned().collect())
     }
 
+    /// Whether a place is among the `causes` of an outage, or is a zone of a site that is.
+    fn has_failed(&self, place: &str, causes: &[Component]) -> bool {
+        let is_cause = |name: &str| {
+            causes.iter().any(|&cause| matches!(cause, Component::Place(_)) && self.system.name_of(cause) == name)
+        };
+        is_cause(place) || site(self.scenario, place).is_some_and(is_cause)
+    }
+
+    /// Returns the services that `in_each` has made beside this one, in the places that the `causes` have spared.
+    fn survivors(&self, service: Service, causes: &[Component]) -> Vec<&str> {
+        let mut names = Vec::new();
+        for (name, place) in per_place_services(self.scenario, &self.system.service(service).base) {
+            if name != self.service_name(service) && !self.has_failed(place, causes) {
+                names.push(name);
+            }
+        }
+        names
+    }
+
+    /// Whether the `survivor` of a service shares a dependency with it that leads to a service without survivors. It is
+    /// then of no use to callers.
+    fn needs_lost_service(&self, service: Service, survivor: &str, ranked: &[Obstacle]) -> bool {
+        let needs = &self.scenario.services[survivor].needs;
+        let is_shared = |callee: Service| {
+            let base = self.system.service(callee).base.as_str();
+            needs.keys().any(|need| without_place(need) == base)
+        };
+        ranked.iter().any(|obstacle| {
+            let Fault::Down { up: 0, causes } = &obstacle.fault else { return false };
+            let Some(&lost) = obstacle.chain.last() else { return false };
+            obstacle.relevance <= Relevance::Masked
+                && obstacle.chain.windows(2).any(|call| call[0] == service && is_shared(call[1]))
+                && self.survivors(lost, causes).is_empty()
+        })
+    }
+
     /// Returns the remedy for the last service of a chain, when none of its instances runs.
-    fn remedy_for_outage(&self, chain: &[Service], subject: Node, causes: &[Component]) -> Option<String> {
+    fn remedy_for_outage(
+        &self,
+        chain: &[Service],
+        ranked: &[Obstacle],
+        subject: Node,
+        causes: &[Component],
+    ) -> Option<String> {
         let &service = chain.last()?;
         let stated = self.stated(service);
         let base = &self.system.service(service).base;
         let users = matches!(subject, Node::Users(_)).then(|| &self.scenario.users[self.name(subject)]);
         let entering_users = users.filter(|users| chain.len() == 1 && without_place(&users.enter) == base);
-        let has_failed = |place: &str| {
-            let is_cause = |name: &str| {
-                causes.iter().any(|&cause| matches!(cause, Component::Place(_)) && self.system.name_of(cause) == name)
-            };
-            is_cause(place) || site(self.scenario, place).is_some_and(is_cause)
-        };
+        let has_failed = |place: &str| self.has_failed(place, causes);
         // If the service also runs in a place that has survived, its callers only have to use it there.
-        let mut others = per_place_services(self.scenario, base);
-        others.retain(|(other, place)| *other != self.service_name(service) && !has_failed(place));
-        if let Some((other, _)) = others.first() {
+        let others = self.survivors(service, causes);
+        if let Some(other) = others.first() {
             let named = self.named_by_caller(chain, users)?;
             let any = format!("{base}@any");
-            if named.iter().any(|name| *name == any || others.iter().any(|(other, _)| other == name)) {
+            let is_used = named.iter().any(|name| *name == any || others.contains(&name.as_str()));
+            if is_used || self.needs_lost_service(service, other, ranked) {
                 return None;
             }
             return Some(match entering_users {

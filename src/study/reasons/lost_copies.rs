@@ -224,15 +224,16 @@ impl EndedTrial<'_> {
     fn aborted_backup(&self, service: Service, source: &SourceSpec, entry: &str, maintenance: u32) -> Factor {
         let system = self.trial.system;
         let plan = system.maintenance_plan(maintenance);
-        let text = format!("maintenance {} aborts {}", plan.name, source.name);
+        let (backup, work) = (&source.name, &plan.name);
         if let SourceKind::Backups { at: None, .. } = source.kind {
-            return self.factor(FactorKind::Backup, text + ", which has no `at` and so may run then", service, entry);
+            let text = format!("{backup} has no fixed time, so maintenance {work} can abort it");
+            return self.factor(FactorKind::Backup, text, service, entry);
         }
-        let path = Some(format!("maintenance.{}", plan.name));
-        match system.window_of(plan) {
-            Some(_) => Factor::new(FactorKind::Backup, text, path),
-            None => Factor::new(FactorKind::Backup, text + ", since it has no `at` and so may run then", path),
-        }
+        let text = match system.window_of(plan) {
+            Some(_) => format!("maintenance {work} aborts {backup}"),
+            None => format!("maintenance {work} has no fixed time, so it can abort {backup}"),
+        };
+        Factor::new(FactorKind::Backup, text, Some(format!("maintenance.{work}")))
     }
 
     /// Says which instances of a service are destroyed, and why the others do not have its data.

@@ -37,6 +37,19 @@ fn a_dependency_of_the_users_is_no_entry() {
 }
 
 #[test]
+fn a_survivor_that_lacks_the_same_dependency_is_not_proposed() {
+    let with = |app: &str| format!("web: {{in: b, needs: app@a}}, app: {{{app}}}, {SQL}");
+    let shared = with("in_each: [a, b], needs: sql");
+    assert_eq!(remedy(&shared, "enter: web", ""), REPLICA);
+    assert_eq!(remedy(&format!("{WEB}, {SQL}"), "enter: web@a", ""), REPLICA);
+
+    let own = with("in_each: {a: {needs: sql}, b: {}}");
+    assert_eq!(remedy(&own, "enter: web", ""), "let its callers need `app@any`");
+    let in_both = with("in_each: [a, b], needs: cache") + ", cache: {in_each: [a, b]}";
+    assert_eq!(remedy(&in_both, "enter: web", ""), "let its callers need `app@any`");
+}
+
+#[test]
 fn a_stated_restore_is_not_proposed() {
     let sql = |restore| {
         format!("sql: {{in: a, instances: 3, failover: etcd, backups: {{b: {{every: 1 day, in: b}}}}{restore}}}")
