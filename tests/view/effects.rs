@@ -287,7 +287,7 @@ fn a_main_cause_of_downtime_is_not_said_to_have_no_impact() {
     // Without a failback, users reach the primary over the link for the rest of the year.
     let design = baseline(&read_text("tests/fixtures/rows/link-no-impact.yaml"));
     let (_, notes) = table(&crate::support::run(&design, &RunOptions::default()));
-    assert_says(&notes, &["Harmful after a failover or another failure: the link."]);
+    assert_says(&notes, &["Harmful to staff once db has moved to dr: the link."]);
     assert_omits(notes.split_once("No impact").expect("other failures have none").1, &["link"]);
 }
 

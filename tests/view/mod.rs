@@ -199,7 +199,7 @@ fn an_overload_in_normal_operation_is_not_attributed_to_a_failure() {
         assert!(findings.len() == 1 && findings[0].text.contains("in normal operation: "), "{findings:?}");
     }
     // The link matters only while the primary is in the other site.
-    assert!(line(&text, "Harmful after a failover").contains("link"), "{text}");
+    assert!(line(&text, "once orders has moved to south").contains("link"), "{text}");
     assert!(text.contains("link north to south: no impact alone, but"), "{text}");
     let timeline = view::timeline(&report, Some("site north"), false, false).expect("it has a timeline");
     assert!(timeline.replace('\n', " ").contains("4,020 users down for 28 s, 4,000 of them for 14 h"), "{timeline}");

@@ -104,12 +104,11 @@ impl Effects<'_> {
     /// Returns the sentences on the failures that have no row.
     pub fn notes(&self, rest: &str) -> Vec<String> {
         let mut notes = Vec::from_iter(self.omitted().map(|omitted| format!("{omitted}: {rest}.")));
-        for (label, names) in [
-            ("Harmful if long", &self.tolerated),
-            ("Harmful after a failover or another failure", &self.contributing),
-            ("No impact, but detection is not counted", &self.undetected),
-            ("No impact", &self.harmless),
-        ] {
+        let mut lists = vec![("Harmful if long", &self.tolerated)];
+        lists.extend(self.contributing.iter().map(|(label, names)| (label.as_str(), names)));
+        lists.push(("No impact, but detection is not counted", &self.undetected));
+        lists.push(("No impact", &self.harmless));
+        for (label, names) in lists {
             if !names.is_empty() {
                 notes.push(format!("{label}: {}.", some_of(names, NAMED).trim_end_matches('.')));
             }
