@@ -38,6 +38,26 @@ fn the_text_has_a_diff_and_does_not_depend_on_threads() {
     );
 }
 
+#[test]
+fn the_cost_is_unchanged_only_if_the_fix_needs_nothing_more() {
+    let directory = temp_dir();
+    let explained = |text: &str| {
+        fs::write(directory.path().join("it.yaml"), text).unwrap();
+        hadr_in(directory.path(), "explain it.yaml --trials 20").exits(0).stdout
+    };
+    let witness = "hadr: 1
+places: [main, spare, third]
+services:
+  sql: {in: [main, spare], failover: {like: always-on, witness: share}, cost_each: £900/month}
+  share: {in: main, cost_each: £50/month}
+users: {staff: {count: 500, enter: sql}}
+objectives: {back: {rto: 5 min, after: site}}";
+    assert_says(&explained(witness), &["move share from main to third", "cost: unchanged"]);
+
+    let unpriced_servers = format!("{SHOP}{OBJECTIVES}places: {{main: {{cost: £900/month}}}}");
+    assert_says(&explained(&unpriced_servers), &["cost: not stated; 4 servers (was 3)"]);
+}
+
 #[cfg(unix)]
 #[test]
 fn the_printed_command_keeps_the_options_and_passes() {

@@ -316,13 +316,14 @@ pub(crate) fn outcome(report: &Report, missed: &Verdict, fix: &Fix) -> String {
     parts.join("; ")
 }
 
-/// Words the cost of a fix. An unchanged total does not make a fix free: more people and shorter times have no price.
+/// Words the cost of a fix. An equal total alone does not make it free: more people and shorter times have no price.
 pub(crate) fn cost(report: &Report, fix: &Fix) -> String {
     let mut text = match fix.inventory.cost.as_ref().zip(fix.added_cost) {
         Some((cost, added)) if added.round() != 0.0 => {
             let direction = if added > 0.0 { "more" } else { "less" };
             format!("{} a year {direction} at the stated prices", cost.format(added.abs()))
         }
+        Some(_) if fix.only_rearranges => "unchanged".into(),
         _ => "not stated".into(),
     };
     let Some(before) = &report.inventory else { return text };

@@ -8,6 +8,7 @@
 
 use super::estate;
 use super::examiner::Examiner;
+use super::resources::resources;
 use super::search::{FixSearch, PassScope, edited, has_new_overload, is_reliable, with_plan_applied};
 use super::side_effects::{given_up_services, has_side_effect};
 use crate::fix::{FixPlan, Means, assumed_values, changes_premises, hunks, lost_majorities};
@@ -402,6 +403,7 @@ impl<'a> Fixer<'a> {
             diff: self.diff(fixed, &settings).unwrap_or_default(),
             command: self.command(fixed),
             added_cost: price(&inventory).map(|price| price - old_price),
+            only_rearranges: !plan.is_requirement() && resources(original) == resources(design),
             settings,
             objectives,
             inventory,

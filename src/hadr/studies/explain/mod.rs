@@ -8,6 +8,7 @@ mod estate;
 mod examiner;
 mod failure;
 mod fixes;
+mod resources;
 mod search;
 mod side_effects;
 
