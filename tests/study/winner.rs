@@ -146,7 +146,12 @@ objectives: {back: {rto: 10 min}}
 ";
     let cases = [
         ("", "users: {guests: null}", "the users guests"),
-        ("", "users: {guests: {count: 5}, staff: {count: 15}}", "part of the users guests"),
+        ("", "users: {guests: {count: 5}, staff: {count: 14}}", "part of the users guests"),
+        (
+            "",
+            "users: {guests: {count: 5}, night: {count: 5, enter: web, demand: {base: 1%, periods: {hours: 01:00-02:00, level: 100%}}}}",
+            "part of the users guests",
+        ),
         ("", "incidents: {storm: null}", "the incident storm"),
         ("", "incidents: {storm: {crash: web/2, for: 1 s}}", "the baseline's version of the incident storm"),
         (", failures: {disk: null}", "title: small", "the failure mode disk of web"),
@@ -158,8 +163,18 @@ objectives: {back: {rto: 10 min}}
             assert_says(&text, &[&format!("small (2 servers), which leaves out {omitted}")]);
         }
     }
-    let complete = analyze(&with_variant(scenario, "services: {web: {instances: 2}}"), &Analysis::Run);
-    assert_omits(&recommendation(&complete), &["leaves out"]);
+    // The same 20 users can be in other groups.
+    for users in [
+        "{staff: {count: 10}}",
+        "{guests: {count: 5}, staff: {count: 15}}",
+        "{guests: {count: 4}, visitors: {count: 6, enter: web}}",
+        "{guests: null, visitors: {count: 10, enter: web}}",
+    ] {
+        let complete = with_variant(scenario, &format!("services: {{web: {{instances: 2}}}}, users: {users}"));
+        let text = recommendation(&analyze(&complete, &Analysis::Run));
+        assert_says(&text, &["small (2 servers)"]);
+        assert_omits(&text, &["leaves out"]);
+    }
 }
 
 /// 4,000 users need four servers, and one more for a failure.

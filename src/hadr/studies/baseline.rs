@@ -11,7 +11,7 @@ use hadr_core::checkpoint::digest_of;
 use hadr_results::objective::note::Narrowed;
 use hadr_results::report::standing::LeftOut;
 use hadr_results::{Kind, Report, Verdict};
-use hadr_scenario::model::{DataLossCost, Map, Objective};
+use hadr_scenario::model::{DataLossCost, Map, Objective, Users};
 use hadr_scenario::query::selector::Target;
 use hadr_scenario::{Design, Scenario, without_place};
 use hadr_sim::system::{Component, System};
@@ -19,6 +19,9 @@ use hadr_study::objective::{CompiledObjective, Hazard};
 use hadr_study::{Failures, Judge, Scope, Screen, Sections, Times};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
+
+/// The relative difference between two totals of demand that is only a rounding error.
+const ROUNDING: f64 = 1e-9;
 
 /// The design with which the others are compared, and what it has to withstand.
 pub(crate) struct Baseline {
@@ -94,20 +97,30 @@ impl Baseline {
         left_out
     }
 
-    /// Returns the user groups that another scenario lacks, or gives fewer users or another demand profile.
+    /// Returns the user groups that another scenario lacks, or gives fewer users or another demand profile. Users who
+    /// have only gone to a similar group are not missing, unless their own group is gone with its price for downtime.
     fn reduced_demand(&self, other: &Scenario, system: &System) -> Vec<LeftOut> {
         let baseline = &self.design.scenario;
+        let totals = demand_by_usage(baseline, &self.system);
+        let other_totals = demand_by_usage(other, system);
         let mut left_out = Vec::new();
         for users in &self.system.user_groups {
             let name = users.name.clone();
+            let original = baseline.users.get(&name);
+            let is_total_lower = original.map(usage).is_none_or(|usage| {
+                other_totals.get(&usage).is_none_or(|total| *total < totals[&usage] * (1.0 - ROUNDING))
+            });
+            let has_price = original.is_some_and(|group| group.downtime_cost.is_some());
             let profile = |scenario: &Scenario| scenario.users.get(&users.name).map(|group| digest_of(&group.demand));
             let has_other_profile = |demand: &Option<_>| demand.is_some() && profile(baseline) != profile(other);
             match system.user_groups.iter().find(|same| same.name == name).zip(other.users.get(&name)) {
-                None => left_out.push(LeftOut::Users { name }),
-                Some((same, stated)) if same.count < users.count || has_other_profile(&stated.demand) => {
+                None if has_price || is_total_lower => left_out.push(LeftOut::Users { name }),
+                Some((same, stated))
+                    if (same.count < users.count && is_total_lower) || has_other_profile(&stated.demand) =>
+                {
                     left_out.push(LeftOut::Demand { name })
                 }
-                Some(_) => {}
+                _ => {}
             }
         }
         left_out
@@ -277,6 +290,25 @@ fn failure_modes<'a>(scenario: &'a Scenario, system: &'a System) -> BTreeMap<Own
         modes.entry(owner).or_default().insert(&system.mode(part.mode).name);
     }
     modes
+}
+
+/// Returns a digest of what a user group asks of the system. It is equal for groups that differ only in their size, in
+/// their place, or in where they enter the same service.
+fn usage(users: &Users) -> String {
+    let needs: Vec<&str> = users.needs.keys().map(|need| without_place(need)).collect();
+    let load = (users.rate.is_some(), &users.writes, &users.demand);
+    digest_of(&(without_place(&users.enter), needs, &users.features, load))
+}
+
+/// Returns the total peak demand of the user groups with each [`usage`].
+fn demand_by_usage(scenario: &Scenario, system: &System) -> BTreeMap<String, f64> {
+    let mut totals: BTreeMap<String, f64> = BTreeMap::new();
+    for users in &system.user_groups {
+        if let Some(stated) = scenario.users.get(&users.name) {
+            *totals.entry(usage(stated)).or_default() += users.count;
+        }
+    }
+    totals
 }
 
 /// Returns whether a scenario has a user group, feature or service of this name.
