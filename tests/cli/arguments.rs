@@ -28,6 +28,12 @@ fn the_summary_goes_to_standard_output_without_colors() {
 }
 
 #[test]
+fn a_setting_of_the_sampling_does_not_repeat_the_title() {
+    let stdout = hadr(&format!("run {POOL} {SHORT_YEAR} -P study.year.precision=25% -P study.seed=2")).stdout;
+    assert_eq!(stdout.matches("One of four web servers dies.").count(), 1, "{stdout}");
+}
+
+#[test]
 fn names_keep_their_case() {
     let stdout =
         hadr(&format!("run tests/fixtures/answers/verdicts.yaml --trials 1 -P objectives=null {SHORT_YEAR}")).stdout;
@@ -398,6 +404,20 @@ fn an_interrupt_after_the_timeline_says_that_the_objectives_are_not_judged() {
     let Output { status, stderr, .. } = child.wait_with_output().expect("the program ends");
     assert_eq!(status.code(), Some(130));
     assert_says(&String::from_utf8_lossy(&stderr), &["the timeline is complete, but the objectives are not judged"]);
+}
+
+#[cfg(unix)]
+#[test]
+fn an_interrupted_sensitivity_does_not_contradict_what_it_has_printed() {
+    let mut run = command("sensitivity tests/fixtures/cli/long-year.yaml -P objectives.back.rto=1min --threads 1");
+    let mut child = run.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().expect("the program starts");
+    let mut lines = BufReader::new(child.stdout.take().unwrap()).lines().map(Result::unwrap);
+    assert!(lines.any(|line| line.starts_with("OBJECTIVE back")));
+    crate::support::interrupt(&child);
+    let rest = Vec::from_iter(lines).join("\n");
+    assert_eq!(child.wait().expect("the program ends").code(), Some(130));
+    assert_says(&rest, &["Interrupted: the annual estimates are incomplete."]);
+    assert_omits(&rest, &["OBJECTIVE back"]);
 }
 
 #[test]

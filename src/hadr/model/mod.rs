@@ -281,6 +281,12 @@ impl Model {
         &self.source.settings
     }
 
+    /// Returns those of [`Self::settings`] that a report lists.
+    #[doc(hidden)]
+    pub fn reported_settings(&self) -> Vec<Setting> {
+        reported_settings(self.settings())
+    }
+
     fn build(&self, added: &[Setting], selection: Selection<'_>) -> Result<Design, Problems> {
         Ok(self.build_with_warnings(added, selection)?.design)
     }

@@ -4,6 +4,7 @@ use super::{Extent, Outline, is_run, sensitivity_of};
 use crate::annual::sampling::warnings;
 use crate::format::block::{Block, Detail};
 use crate::format::style::TextStyle;
+use crate::format::table::Ink;
 use crate::format::terminal::TerminalWriter;
 use hadr_results::Report;
 use hadr_results::studies::sensitivity::Sensitivity;
@@ -67,6 +68,15 @@ impl TextStyle {
         let Some(study) = report.comparison.as_ref().and_then(Sensitivity::new) else { return self.title(report) };
         let blocks = crate::studies::sensitivity::before_years(report, &study, self.detail());
         self.write(self.title(report), &blocks)
+    }
+
+    /// Renders what follows [`Self::sensitivity_before_years`] if the study is interrupted after that.
+    #[doc(hidden)]
+    pub fn sensitivity_of_interrupted_years(self, report: &Report) -> String {
+        let warning = self.paragraph(Ink::Doubtful, "Interrupted: the annual estimates are incomplete.", 2);
+        let start = format!("\n{warning}");
+        let Some(study) = report.comparison.as_ref().and_then(Sensitivity::new) else { return start };
+        self.write(start, &crate::studies::sensitivity::years_so_far(report, &study, self.detail()))
     }
 
     pub fn optimization(self, report: &Report) -> String {

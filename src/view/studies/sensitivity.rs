@@ -26,6 +26,21 @@ pub(crate) fn before_years(report: &Report, study: &Sensitivity, detail: Detail)
     series.flat_map(|series| section(report, study, series, detail)).collect()
 }
 
+/// Returns what an interrupted study has found since it has shown [`before_years`]. Its figures of failures are left
+/// out, because those that were shown have all inputs.
+pub(crate) fn years_so_far(report: &Report, study: &Sensitivity, detail: Detail) -> Vec<Block> {
+    let series = study.series.iter().filter(|series| series.measure.is_estimated());
+    let mut blocks: Vec<Block> = series.flat_map(|series| section(report, study, series, detail)).collect();
+    blocks.push(incomplete(study));
+    blocks
+}
+
+/// Returns the warning that an interrupted study has not tried all inputs.
+fn incomplete(study: &Sensitivity) -> Block {
+    let inputs = plural(study.inputs.len(), "input");
+    Block::Paragraph(Ink::Doubtful, format!("The study was interrupted after {inputs}, so others may matter more."))
+}
+
 fn is_judged_on_failures(series: &Series) -> bool {
     series.objective().is_some_and(|objective| !objective.is_annual())
 }
@@ -47,7 +62,8 @@ fn section(report: &Report, study: &Sensitivity, series: &Series, detail: Detail
         None => format!("WITHOUT AN OBJECTIVE: {}", terms::series(series)),
     };
     let body = if swings.is_empty() {
-        Block::List(vec!["none of the inputs tried changes it significantly".into()])
+        let inputs = if report.interrupted { "the inputs tried before the interruption" } else { "the inputs tried" };
+        Block::List(vec![format!("none of {inputs} changes it significantly")])
     } else {
         Block::Table(detail.shorten(ranking(report, series, baseline, &swings)))
     };
@@ -65,6 +81,9 @@ pub(crate) fn blocks(report: &Report, study: &Sensitivity, detail: Detail) -> Ve
         }
     }
     let mut blocks = vec![Block::Chart(Picture::Sensitivity, rankings)];
+    if report.interrupted {
+        blocks.push(incomplete(study));
+    }
     if influential.iter().any(|path| is_complement(path)) {
         let note = "An `sla` or `success` is varied by its complement: halved, 99.9% becomes 99.95%.";
         blocks.push(Block::Paragraph(Ink::Plain, note.into()));
