@@ -1,10 +1,10 @@
 // The HTML report: its first screen, on a desktop and a phone, in dark mode and in print.
 
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { test } from "node:test";
 import { printInFirefox } from "./firefox.js";
+import { pagesOf, print } from "./printing.js";
 import { address, withPage } from "./support.js";
 
 /** @import {BrowserContextOptions, Page} from "playwright-core" */
@@ -30,22 +30,6 @@ function pageTest(title, name, options, check) {
  */
 function assertHas(text, ...parts) {
   for (const part of parts) assert.ok(text?.replace(/\s+/g, " ").includes(part), `no "${part}" in:\n${text}`);
-}
-
-/**
- * The text of each printed page.
- * @param {Page} page
- * @param {string} [format]
- */
-async function print(page, format = "A4") {
-  return pagesOf(new Uint8Array(await page.pdf({ format })));
-}
-
-/** @param {Uint8Array} input A PDF. */
-function pagesOf(input) {
-  const text = execFileSync("pdftotext", ["-layout", "-", "-"], { input, encoding: "utf8" });
-  // Firefox leaves ligatures in the text.
-  return text.replace(/[ﬀ-ﬄ]/g, (ligature) => ligature.normalize("NFKC")).split("\f");
 }
 
 /** @param {Page} page */
