@@ -72,7 +72,7 @@ struct Expansion<'t> {
     edited: Vec<EditedTree<'t>>,
 }
 
-/// Builds all designs of a file, or the one that `only` selects. Returns `None` if a design cannot be built.
+/// Builds all designs of a file in its order, or the one that `only` selects. Returns `None` if a design cannot be built.
 pub fn designs<'t>(
     mut file: Node<'t>,
     settings: &'t [Setting],
@@ -128,6 +128,8 @@ pub fn designs<'t>(
     if problems.errors() == 0 {
         report_unused(unused, &mut designs, problems);
     }
+    // The baseline has no entry, so it stays first.
+    designs.sort_by_key(|design| variants.entry(&design.name).map(|entry| entry.place));
     Some(designs)
 }
 

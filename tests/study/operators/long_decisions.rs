@@ -17,13 +17,13 @@ fn with_person(keys: &str) -> String {
     case().split("what_if:").next().unwrap().must_replace("dba: {decide: 20 min}", &format!("dba: {{{keys}}}"))
 }
 
-/// The times are 20 + 8, 5 + 10 + 0.5 + 8 with `only act`, and 5 + 10 + 8 min with `short decision`.
+/// The times are 20 + 8, 5 + 10 + 8 with `short decision`, and 5 + 10 + 0.5 + 8 min with `only act`.
 #[test]
 fn only_a_long_decision_shortens_the_noticing() {
     let reports = read(&case(), &[]).designs.into_iter().map(run_mean_times);
     let outcomes = reports.map(|report| (report.objectives[0].verdict, report.objectives[0].value / MINUTE));
     // Without `decide`, twice its default of 10 min would miss the limit.
-    assert_eq!(Vec::from_iter(outcomes), [(Held::Met, 28.0), (Held::Undecided, 23.5), (Held::Met, 23.0)]);
+    assert_eq!(Vec::from_iter(outcomes), [(Held::Met, 28.0), (Held::Met, 23.0), (Held::Undecided, 23.5)]);
 }
 
 #[test]
