@@ -65,7 +65,7 @@ fn features_that_bars_would_hide_are_dots_on_a_scale_of_nines_and_targets_come_f
     let [[target, ..]] = svg.shapes("stroke-width=\"3\"")[..] else { panic!("one row has a target") };
     assert_near!(target, x(0.005), PIXELS);
     assert_says(&svg.words(), &["pay target 99.5%", " h, meets", "no target index"]);
-    assert_says(&svg.title(), &["Availability of pay meets its target; downtime of search is 3."]);
+    assert_says(&svg.title(), &["Availability of “pay” meets its target; downtime of search is 3."]);
 }
 
 /// `search` is down 0.2% of the time, which a bar can show beside 0.1%.
@@ -76,7 +76,7 @@ fn features_of_one_magnitude_are_bars_with_a_key_to_their_causes() {
     let zero = svg.text("0").x;
     let [search, pay] = ["search", "pay"].map(|feature| total(&report, Some(feature)).value);
     assert_near!(end(&svg, "pay"), zero + (end(&svg, "search") - zero) * pay / search, PIXELS);
-    assert_says(&svg.words(), &["bank web index"]);
+    assert_says(&svg.words(), &["index bank web"]);
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn the_title_is_about_the_users_design_and_not_a_variant_or_its_predecessor() {
     let changed = Study::new(&model(SHOP)).trials(0).threads(1).against(&cheap).unwrap();
     for report in [&with_variant, &changed] {
         let svg = Svg::new(Chart::new(report, Format::Svg).of("pay").availability(false));
-        assert_says(&svg.title(), &["Availability of pay is 99.", "which meets the target of 99.5%"]);
+        assert_says(&svg.title(), &["Availability of “pay” is 99.", "which meets the target of 99.5%"]);
         assert_says(&svg.words(), &["99.5% allows 44 h", ", misses", "bank "]);
         // 97% is six times the allowance.
         assert_eq!(svg.shapes("fill=\"#FFFFFF\"").len(), 2, "one bar is broken");

@@ -80,9 +80,9 @@ objectives: {talk: {availability: {at_least: 99.9%, of: calls}}}
 study: {year: {trials: 20, sampling: plain}}";
     let report = Study::new(&model(text)).trials(0).threads(1).run().unwrap();
     let svg = Svg::new(chart(&report).causes());
-    assert_says(&svg.title(), &["The files server stops conferences for 3."]);
+    assert_says(&svg.title(), &["The files server stops “conferences” for 3."]);
     assert!(svg.text("conferences").y < svg.text("calls").y);
-    assert_says(&Svg::new(chart(&report).of("talk").causes()).title(), &["stops calls"]);
+    assert_says(&Svg::new(chart(&report).of("talk").causes()).title(), &["stops “calls”"]);
 }
 
 /// Without its replica, the database is down until its repair.

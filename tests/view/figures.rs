@@ -121,7 +121,8 @@ fn tabulated_and_plotted_values_are_those_of_a_direct_run() {
 fn check_sides_in_rows(svg: &Svg) -> usize {
     let lines = [svg.shapes(DASH), svg.shapes("stroke=\"#222222\" stroke-width=\"3\"")].concat();
     let mut checked = 0;
-    for text in svg.texts().into_iter().filter(|text| text.y > 112.0 && text.x > 300.0) {
+    // What stands below the name of a row is aligned to the right, and is about other objectives.
+    for text in svg.texts().into_iter().filter(|text| text.y > 112.0 && text.x > 300.0 && text.bounds[0] == text.x) {
         // The verdict comes first, or follows the downtime.
         let mut first_words = text.content.split(", ").filter_map(|part| part.split([' ', ':']).next());
         let Some(word) = first_words.find(|word| ["meets", "misses"].contains(word)) else { continue };

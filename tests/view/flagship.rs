@@ -52,7 +52,7 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
     let availability = Svg::new(chart.availability(false));
     assert_says(&availability.title(), &["meet their targets; downtime of conferences is 7.2 h a year"]);
     assert_says(&availability.words(), &["calls target 99.999%", "2.7 min, meets", "7.7 min, meets"]);
-    assert_eq!(Svg::new(chart.causes()).title(), "Lisbon's files server stops conferences for 7.1 h a year");
+    assert_eq!(Svg::new(chart.causes()).title(), "Lisbon's files server stops “conferences” for 7.1 h a year");
     assert_eq!(Svg::new(chart.load(None)).title(), "If Lisbon fails, Porto's front ends go from 47% to 94%");
     assert_says(
         &Svg::new(chart.objectives()).words(),

@@ -2,7 +2,7 @@
 
 use super::examples::{compared, mean_times, pool, with_year};
 use super::row;
-use super::svg::{BLUE, FAIL, GRAY, PASS, PIXELS, Svg};
+use super::svg::{BLUE, FAIL, GRAY, PASS, PIXELS, SKY, Svg};
 use crate::support::{
     MustReplace, assert_near, assert_omits, assert_says, hadr_in, model, read_text, study_mean_times, temp_dir,
 };
@@ -90,7 +90,7 @@ fn one_subject_has_its_typical_year_and_its_worst_failure() {
     assert_eq!(svg.title(), "Availability meets 99.95% on average, but not if Leeds fails");
     assert_says(
         &svg.words(),
-        &["down in a typical year", "in 19 years of 20", "with mean times 6 h if Leeds fails: once in 2 years"],
+        &["down in a typical year", "in 19 years of 20", "in the worst failure 6 h if Leeds fails: once in 2 years"],
     );
 }
 
@@ -253,10 +253,10 @@ fn the_changes_begin_with_the_applications_that_are_fixed() {
     assert!(["app13", "app14", "app15", "app00"].map(|name| svg.text(name).y).is_sorted());
 }
 
-/// One server of `db` is the first cause each time. A pool counts whole, and unlisted downtime may be a rival's.
+/// One server of `db` is the first cut set each time. A pool counts whole, and unlisted downtime may be a rival's.
 #[test]
 fn a_largest_cause_is_named_only_if_no_other_can_be_larger() {
-    let is_named = |causes: &[(&str, usize, f64)]| {
+    let words = |causes: &[(&str, usize, f64)]| {
         let mut report = with_year(pool(5), 1e-5);
         for &(subject, count, share) in causes {
             let cut_set = Some(CutSet(vec![Cause { kind: CauseKind::Instance, subject: subject.into(), count }]));
@@ -264,11 +264,14 @@ fn a_largest_cause_is_named_only_if_no_other_can_be_larger() {
             report.rows.push(Row { because, cut_set, ..row("staff", Metric::Unavailability, share * 1e-5, "1") });
         }
         report.rows.push(row("guests", Metric::Unavailability, 1e-2, "1"));
-        Svg::new(chart(&report).availability(false)).words().contains("Largest cause")
+        let causes = Svg::new(chart(&report).of("staff").causes()).title();
+        causes + &Svg::new(chart(&report).availability(false)).words()
     };
-    assert!(is_named(&[("db", 1, 0.4), ("web", 1, 0.35), ("db", 2, 0.25)]));
-    assert!(!is_named(&[("db", 1, 0.4), ("web", 1, 0.35), ("web", 2, 0.25)]));
-    assert!(!is_named(&[("db", 1, 0.4), ("web", 1, 0.35)]));
+    assert_says(&words(&[("db", 1, 0.4), ("web", 1, 0.35), ("db", 2, 0.25)]), &["Largest cause", "db servers"]);
+    let pool = words(&[("db", 1, 0.4), ("web", 1, 0.35), ("web", 2, 0.25)]);
+    assert_says(&pool, &["The web servers cause 3.2 min of the 5.3 min", "Largest cause"]);
+    assert_omits(&pool, &["db server"]);
+    assert_omits(&words(&[("db", 1, 0.4), ("web", 1, 0.35)]), &["Largest cause"]);
 }
 
 /// Three outages of 1 h a year meet 99.9% on average, and each misses the 44 min of its month.
@@ -323,4 +326,42 @@ fn an_application_in_time_that_loses_too_much_has_no_green_bar_and_no_red_time()
     let svg = String::from_utf8(chart(&after).recovery(None).unwrap()).unwrap();
     let is_red = |words: &str| svg.split("<text").find(|text| text.contains(words)).expect(words).contains(FAIL);
     assert_eq!(["2 h 30 min", "loses 24 h of data"].map(is_red), [false, true]);
+}
+
+/// The three servers are down for 4, 2 and 1 h of 1,000, and in the variants `web` for 0.5 h or `db` for 1 h.
+const CHAIN: &str = "
+hadr: 1
+places: {dc: {failures: {}}}
+services:
+  web: {mtbf: 1000 h, mttr: 4 h, health_check: none, needs: [db, files]}
+  db: {mtbf: 1000 h, mttr: 2 h, health_check: none}
+  files: {mtbf: 1000 h, mttr: 1 h, health_check: none}
+users: {staff: {count: 10, enter: web}}
+objectives: {uptime: {availability: 99.5%}}
+study: {year: {trials: 50, sampling: plain}}
+what_if:
+  spare web server: {services: {web: {mttr: 30 min}}}
+  faster db repair: {services: {db: {mttr: 1 h}}}
+";
+
+#[test]
+fn variants_keep_the_order_of_the_file_and_each_cause_its_color_and_its_place() {
+    let svg = Svg::new(chart(&run(CHAIN)).availability(false));
+    assert_says(&svg.title(), &["which misses the target of 99.5%; “spare web server” meets it"]);
+    assert!(["current design", "spare web server", "faster db repair"].map(|name| svg.text(name).y).is_sorted());
+    let [web, db, files] = [BLUE, SKY, "fill=\"#BEA08C\""].map(|color| svg.shapes(color));
+    assert_eq!([&web, &db, &files].map(Vec::len), [3; 3]);
+    for row in 0..3 {
+        assert_eq!([db[row][0], files[row][0]], [web[row][2], db[row][2]]);
+    }
+}
+
+/// 95% allows 18 days, and the longest bar has 2.5.
+#[test]
+fn a_target_far_beyond_all_bars_stays_off_the_axis() {
+    let svg = Svg::new(chart(&run(&CHAIN.must_replace("99.5%", "95%"))).availability(false));
+    assert_says(&svg.texts()[1].content, &["95% allows 18 days"]);
+    assert_eq!(svg.words().matches(", meets 95%").count(), 3);
+    let [left, _, right, _] = svg.shapes(BLUE)[0];
+    assert!(right - left > 300.0, "{left} to {right}");
 }

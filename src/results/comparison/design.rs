@@ -183,9 +183,9 @@ impl<'a> DesignRows<'a> {
 
     /// Returns the annual rows of the worst user group of each feature, and those of their largest causes.
     fn downtime_rows(&self, scorecard: &Scorecard) -> Vec<Row> {
-        /// The number of rows for a total and its two largest causes. The rows of cut sets are ranked, and follow their
-        /// total.
-        const ROWS: usize = 3;
+        /// The number of rows for a total and its eight largest causes. The rows of cut sets are ranked, and follow
+        /// their total.
+        const ROWS: usize = 9;
         let mut rows: Vec<Row> = Vec::new();
         for point in Series::downtime(&[scorecard], None).iter().flat_map(Series::present_points) {
             let id = &point.figure.id;

@@ -1,6 +1,7 @@
 //! Names for a reader who does not have the scenario: `Porto's front ends` for `front-end@porto`.
 
 use crate::format::terms::{self, capitalized};
+use hadr_core::phrase::joined;
 use hadr_core::spelling::{Piece, pieces};
 use hadr_results::estate::{guests, is_estate, is_list};
 use hadr_results::failure::label::site;
@@ -30,28 +31,41 @@ const MACHINES: [&str; 14] = [
 pub(super) struct Noun {
     /// For a label.
     pub bare: String,
-    has_article: bool,
+    /// For a sentence.
+    pub definite: String,
     is_plural: bool,
 }
 
 impl Noun {
     fn proper(bare: String, is_plural: bool) -> Self {
-        Self { bare, has_article: false, is_plural }
+        Self { definite: bare.clone(), bare, is_plural }
     }
 
-    /// For a sentence.
-    pub fn definite(&self) -> String {
-        if self.has_article { format!("the {}", self.bare) } else { self.bare.clone() }
+    fn common(bare: String, is_plural: bool) -> Self {
+        Self { definite: format!("the {bare}"), bare, is_plural }
+    }
+
+    /// In the place with this key, if it has one.
+    fn at(self, report: &Report, home: Option<&str>) -> Self {
+        match home.map(|home| place(report, home)) {
+            Some(home) if is_word(&home) => Self::proper(format!("{home}'s {}", self.bare), self.is_plural),
+            Some(home) => Self {
+                bare: format!("{} in {home}", self.bare),
+                definite: format!("{} in {home}", self.definite),
+                ..self
+            },
+            None => self,
+        }
     }
 
     /// A single server.
     pub fn one(&self) -> String {
-        if self.is_plural { format!("one of {}", self.definite()) } else { self.definite() }
+        if self.is_plural { format!("one of {}", self.definite) } else { self.definite.clone() }
     }
 
     /// `the web servers go`.
     pub fn with_verb(&self, [singular, plural]: [&str; 2]) -> String {
-        format!("{} {}", self.definite(), if self.is_plural { plural } else { singular })
+        format!("{} {}", self.definite, if self.is_plural { plural } else { singular })
     }
 }
 
@@ -90,16 +104,40 @@ fn is_word(text: &str) -> bool {
     text.len() > 2 && text.chars().all(char::is_alphabetic)
 }
 
+/// The name and the place in `web@west`.
+fn split(id: &str) -> (&str, Option<&str>) {
+    id.split_once('@').map_or((id, None), |(name, home)| (name, Some(home)))
+}
+
 /// The servers of a service, in one place or in all.
 pub(super) fn pool(report: &Report, id: &str) -> Noun {
-    let (name, home) = id.split_once('@').map_or((id, None), |(name, home)| (name, Some(home)));
-    let mut noun = servers(report, id, name);
-    match home.map(|home| place(report, home)) {
-        Some(home) if is_word(&home) => noun = Noun::proper(format!("{home}'s {}", noun.bare), noun.is_plural),
-        Some(home) => noun.bare += &format!(" in {home}"),
-        None => {}
+    let (name, home) = split(id);
+    servers(report, id, name).at(report, home)
+}
+
+/// A service as a whole. In a sentence, a key such as `payments` would not say what it is.
+fn service(report: &Report, name: &str) -> Noun {
+    let title = report.title_of(name);
+    if title != name || is_estate(report) {
+        return Noun::proper(title.into(), false);
     }
-    noun
+    Noun { definite: format!("the {}", with_kind(name, "service")), ..Noun::proper(name.into(), false) }
+}
+
+/// `the wan link`, or `the link from Lisbon to Porto` for one that the scenario does not name.
+pub(super) fn link(report: &Report, id: &str) -> Noun {
+    let mut links = report.topology.iter().flat_map(|topology| &topology.links);
+    if let Some(implied) = links.find(|link| link.implied && link.name == id) {
+        let [from, to] = implied.between.each_ref().map(|site| place(report, site));
+        return Noun::common(format!("link from {from} to {to}"), false);
+    }
+    let (name, home) = split(id);
+    Noun::common(with_kind(name, "link"), false).at(report, home)
+}
+
+/// `wan link`, unless the name says so already.
+fn with_kind(name: &str, kind: &str) -> String {
+    if name.split(['-', '_', ' ']).any(|word| word == kind) { name.into() } else { format!("{name} {kind}") }
 }
 
 fn servers(report: &Report, id: &str, name: &str) -> Noun {
@@ -108,7 +146,7 @@ fn servers(report: &Report, id: &str, name: &str) -> Noun {
     let number: Option<u32> = state.map(|state| state.instances.iter().map(|group| group.count).sum());
     let is_managed = topology.is_some_and(|all| all.services.iter().any(|one| one.name == id && one.managed));
     if report.title_of(name) != name || is_managed || number == Some(0) || is_estate(report) {
-        return Noun::proper(report.title_of(name).into(), false);
+        return service(report, name);
     }
     let is_plural = number != Some(1);
     let singular = name.trim_suffix('s');
@@ -120,14 +158,14 @@ fn servers(report: &Report, id: &str, name: &str) -> Noun {
     } else {
         format!("{name} server")
     };
-    Noun { bare: if is_plural { singular + "s" } else { singular }, has_article: true, is_plural }
+    Noun::common(if is_plural { singular + "s" } else { singular }, is_plural)
 }
 
 /// Some servers of a pool, such as `db@west/2`.
 pub(super) fn instances(report: &Report, id: &str) -> Noun {
     let (service, numbers) = id.split_once('/').unwrap_or((id, ""));
     let is_plural = numbers.contains([',', '-']);
-    let (name, home) = service.split_once('@').map_or((service, None), |(name, home)| (name, Some(home)));
+    let (name, home) = split(service);
     let home = home.map_or_default(|home| format!(" in {}", place(report, home)));
     let noun = if is_plural { "servers" } else { "server" };
     Noun::proper(format!("{} {noun} {numbers}{home}", report.title_of(name)), is_plural)
@@ -145,7 +183,7 @@ pub(super) fn cause(report: &Report, CutSet(causes): &CutSet) -> Noun {
         [only] => component(report, only),
         _ => {
             let all = Vec::from_iter(causes.iter().map(|one| component(report, one).bare));
-            Noun::proper(all.join(" with "), true)
+            Noun::proper(format!("{} at once", joined(&all, "and")), true)
         }
     }
 }
@@ -162,14 +200,21 @@ fn component(report: &Report, cause: &Cause) -> Noun {
     let has_one_site = sites.filter(|site| !site.external).count() == 1;
     match (kind, count) {
         (CauseKind::Instance, 1) => pool(report, subject),
-        (CauseKind::Instance, _) => Noun::proper(format!("{count} of {}", pool(report, subject).definite()), true),
+        (CauseKind::Instance, _) => Noun::proper(format!("{count} of {}", pool(report, subject).definite), true),
         (CauseKind::Maintenance, 1) => {
-            Noun::proper(format!("maintenance of {}", pool(report, subject).definite()), false)
+            Noun::proper(format!("maintenance of {}", pool(report, subject).definite), false)
         }
         (CauseKind::OnlySite, _) => Noun::proper("site outages".into(), true),
         (CauseKind::Site, 1) if has_one_site => Noun::proper("site outages".into(), true),
         (CauseKind::Site, 1) => outages(place(report, subject)),
         (CauseKind::Zone, 1) => outages(format!("zone {subject}")),
+        (CauseKind::Link, 1) => link(report, subject),
+        (CauseKind::Release, 1) => Noun::proper(format!("bad releases (“{subject}”)"), true),
+        // These have names that users chose, which no sentence can take as they are.
+        (CauseKind::Outage | CauseKind::Corruption, 1) => {
+            let bare = plain(report, &report.titled(subject));
+            Noun { definite: format!("“{bare}”"), bare, is_plural: false }
+        }
         _ => stored_cause(report, &report.titled(&CutSet(vec![cause.clone()]).label())),
     }
 }
@@ -189,6 +234,11 @@ pub(super) fn occasion(report: &Report, when: &str) -> String {
         Kind::Zone => format!("zone {}", failure.of),
         Kind::Leader => format!("the primary of {}", plain(report, &report.titled(&failure.of))),
         Kind::Instance => pool(report, &failure.of).one(),
+        Kind::Service if failure.id.has_role(Kind::Service) => {
+            let (name, home) = split(&failure.of);
+            service(report, name).at(report, home).definite
+        }
+        Kind::Link if failure.id.has_role(Kind::Link) => link(report, &failure.of).definite,
         _ => return format!("if {label} fails"),
     };
     format!("if {subject} fails{}", failure.id.mode_suffix())

@@ -63,7 +63,7 @@ pub(super) struct Bar {
     pub color: Option<RGBColor>,
     /// Whether `color` is that of another figure, so that the value does not take it.
     pub has_plain_value: bool,
-    /// It follows the value, if the first part has no room for its label.
+    /// It follows the value, if no part has room for its label.
     pub aside: String,
     pub interval: Option<(f64, f64)>,
     /// A limit that the other bars do not share.
@@ -108,6 +108,10 @@ impl Bar {
         Self { parts: vec![Part::new(0.0, length, color)], value, ..Self::default() }
     }
 
+    fn value_color(&self) -> RGBColor {
+        self.color.filter(|_| !self.has_plain_value).unwrap_or(INK)
+    }
+
     fn end(&self) -> f64 {
         self.parts.iter().flat_map(|part| [part.from, part.to]).fold(0.0, f64::max)
     }
@@ -129,7 +133,7 @@ impl Row {
         let mut details = vec![Label { text: bar.verdict.clone(), color: bar.color.unwrap_or(SOFT) }];
         details.extend(self.details.iter().cloned());
         details.push(Label::plain(bar.aside.clone()));
-        let value = Label { text: bar.value.clone(), color: bar.color.unwrap_or(INK) };
+        let value = Label { text: bar.value.clone(), color: bar.value_color() };
         KeyFigure { value, name: one_line(&self.name), details }
     }
 
@@ -317,10 +321,12 @@ impl Layout {
                 None => self.small_name(row, letters).unwrap_or_else(|| vec![(shortened, letters)]),
             };
             // The last details matter most.
-            for Label { text, color } in
-                &row.details[row.details.len().saturating_sub(room.saturating_sub(lines.len()))..]
-            {
-                lines.push((self.small().name(text, NAMES), Letters { color: *color, ..self.small() }));
+            let details = &row.details[row.details.len().saturating_sub(room.saturating_sub(lines.len()))..];
+            for (position, Label { text, color }) in details.iter().enumerate() {
+                let free = room.saturating_sub(lines.len() + details.len() - position - 1).max(1);
+                let small = Letters { color: *color, ..self.small() };
+                let share = if small.holds(text, 0.8 * NAMES, free) { 0.8 } else { 1.0 };
+                lines.extend(small.shrunk_lines(text, share * NAMES, 1.16 * small.size * free as f64));
             }
             all.push(lines);
         }
@@ -348,8 +354,7 @@ impl Layout {
 
     /// The value and the verdict. They are side by side in a low row.
     fn label(self, bar: &Bar) -> Vec<Line> {
-        let color = bar.color.filter(|_| !bar.has_plain_value).unwrap_or(INK);
-        let value = Letters { bold: bar.color != Some(SOFT), color, ..self.letters };
+        let value = Letters { bold: bar.color != Some(SOFT), color: bar.value_color(), ..self.letters };
         let verdict = Letters { color: bar.color.unwrap_or(SOFT), ..self.small() };
         [(bar.value.clone(), value), (bar.verdict.clone(), verdict)]
             .into_iter()
@@ -470,7 +475,7 @@ impl Painter<'_, '_> {
         let gap = GAP as i32;
         for (position, bar) in row.bars.iter().enumerate() {
             let y = self.middle(row, number, position);
-            let is_first_labeled = self.write_parts(plot, row, bar, y)?;
+            let is_labeled = self.write_parts(plot, row, bar, y)?;
             let width = self.layout.label_width(row, bar) as i32;
             let end = self.x(plot, bar.extent());
             let limit = self.limit(plot, bar).filter(|x| (end..end + width + 2 * gap).contains(x));
@@ -485,7 +490,7 @@ impl Painter<'_, '_> {
             let aside = small.width(&bar.aside) as i32;
             let mut limits = self.limit(plot, bar).into_iter().chain(self.line_within(plot, next - gap, next + aside));
             next = limits.rfind(|x| (next - gap..next + aside).contains(x)).map_or(next, |x| x + gap);
-            if !is_first_labeled && next + aside <= self.frame.right {
+            if !is_labeled && next + aside <= self.frame.right {
                 write(self.area, &bar.aside, (next, y), HPos::Left, small)?;
             }
         }
@@ -499,11 +504,11 @@ impl Painter<'_, '_> {
         Ok(())
     }
 
-    /// Returns whether the first part has room for its label.
+    /// Returns whether any part has room for its label.
     fn write_parts(&self, plot: &Plot, row: &Row, bar: &Bar, y: i32) -> Drawn<bool> {
         let most = (f64::from(2 * self.half_thickness(row)) / (self.layout.small().size + 4.0)).min(2.0) as usize;
-        let mut is_first_labeled = false;
-        for (position, part) in bar.parts.iter().enumerate().filter(|(_, part)| !part.label.is_empty()) {
+        let mut is_labeled = false;
+        for part in bar.parts.iter().filter(|part| !part.label.is_empty()) {
             let letters = Letters { color: palette::text_on(part.color), ..self.layout.small() };
             let gap = if bar.end() > self.reach { 34 } else { 10 };
             let right = (self.x(plot, part.to) - 10).min(self.x(plot, bar.end()) - gap);
@@ -512,10 +517,10 @@ impl Painter<'_, '_> {
             let lines = letters.lines(&part.label, f64::from(right - left - 8), usize::MAX);
             if lines.len() <= most && lines.join(" ") == part.label {
                 write(self.area, &lines.join("\n"), (right, y), HPos::Right, letters)?;
-                is_first_labeled |= position == 0;
+                is_labeled = true;
             }
         }
-        Ok(is_first_labeled)
+        Ok(is_labeled)
     }
 }
 

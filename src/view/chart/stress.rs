@@ -12,6 +12,10 @@ use hadr_results::failure::stress::{DoubleFailure, Step};
 use hadr_results::figure::amount::percent;
 use hadr_results::{Kind, Metric, Report};
 
+/// The least and the most rows, and the share of the risk that earns one between these.
+const ROWS: [usize; 2] = [3, 8];
+const NOTABLE: f64 = 0.01;
+
 impl Chart<'_> {
     /// The double failures that are worse than their parts, each with the effect that has the greatest risk.
     pub fn stress(&self) -> Result<Vec<u8>, String> {
@@ -42,7 +46,7 @@ impl Chart<'_> {
             self.slide(title, &format!("{doubt}Share of the {measure} of independent failures that coincide"));
         slide.explain_rates(report);
         slide.notes.push("one event that takes down both is not counted here, and may be far more likely".into());
-        slide.noun = "kind";
+        slide.noun = "combination";
         let total = groups.iter().map(|pairs| risk(pairs)).sum::<f64>().max(f64::MIN_POSITIVE);
         let mut rows = Vec::new();
         for pairs in &groups {
@@ -65,7 +69,8 @@ impl Chart<'_> {
                 Bar::new(0.0, BLUE, "0".into()),
             ));
         }
-        Rows::new(rows, Unit::Share).render(&slide, self.format)
+        let notable = groups.iter().filter(|pairs| risk(pairs) >= NOTABLE * total).count();
+        Rows { most: notable.clamp(ROWS[0], ROWS[1]), ..Rows::new(rows, Unit::Share) }.render(&slide, self.format)
     }
 }
 
@@ -110,10 +115,13 @@ fn step_name(report: &Report, step: &Step) -> String {
             _ => names::pool(report, pool).one(),
         };
     }
-    match topology.links.iter().find(|link| link.implied && class == format!("{} {}", Kind::Link, link.name)) {
-        Some(link) => {
-            format!("link {} to {}", names::place(report, &link.between[0]), names::place(report, &link.between[1]))
-        }
-        None => names::plain(report, &terms::failure(report, &step.class)),
+    if let Some((pool, home)) = class.split_once('/')
+        && topology.site_of(home).is_some()
+    {
+        return format!("the {} copy in {}", names::plain(report, &report.titled(pool)), names::place(report, home));
+    }
+    match topology.links.iter().find(|link| class == format!("{} {}", Kind::Link, link.name)) {
+        Some(link) => names::link(report, &link.name).definite,
+        None => names::with_places(report, &names::plain(report, &terms::failure(report, &step.class))),
     }
 }

@@ -7,6 +7,7 @@ use crate::chart::rows::{Bar, Part, ROWS, Row, Rows, Unit};
 use crate::chart::slide::{BODY, Slide, TEXT};
 use crate::chart::subject::default_rates;
 use crate::format::terms;
+use hadr_core::lists::distinct;
 use hadr_core::value::Share;
 use hadr_results::Report;
 use hadr_results::figure::amount::percent;
@@ -16,13 +17,17 @@ use plotters::style::RGBColor;
 const LONGEST: f64 = 5.0;
 /// Each cause keeps its color in all bars. Further causes are gray, with the small ones.
 const COLORS: [RGBColor; 5] = [BLUE, SKY, MUTED[0], MUTED[1], MUTED[2]];
-/// The least share of a cause that has its own part of a bar, and its own row.
+/// The least share of a cause that has its own color, and its own row.
 pub(super) const LEAST_PART: f64 = 0.05;
 const LEAST_ROW: f64 = 0.01;
-/// A bar below this share of the longest is too short to be split.
-const LEAST_SPLIT: f64 = 0.025;
+/// A cause below this share of the axis in every bar gets no color.
+const LEAST_COLORED: f64 = 0.015;
+/// An allowance beyond so many times the downtime would squeeze the causes into slivers, and stays off the axis.
+pub(super) const STRETCH: f64 = 4.0;
 /// A row whose bar and target are below this share of the longest bar is a sliver.
 const SLIVER: f64 = 0.05;
+/// A smaller share of a bar gets no part of its own.
+const ROUNDING: f64 = 0.001;
 const CAUSE_ROWS: usize = 6;
 
 /// What the axis measures.
@@ -113,6 +118,8 @@ pub(super) fn has_slivers(entries: &[Entry]) -> bool {
 pub(super) fn against_targets(report: &Report, entries: &[Entry], slide: &mut Slide) -> Rows<'static> {
     let axis = Axis::of(entries);
     let line = axis.shared_limit(entries);
+    let most = entries.iter().map(|entry| axis.length(entry, entry.figure.extent()[2])).fold(0.0, f64::max);
+    let is_off_axis = axis != Axis::Allowance && line.as_ref().is_some_and(|line| line.value > STRETCH * most);
     let allowance = entries.iter().filter_map(|entry| axis.limit(entry)).fold(0.0, f64::max);
     let is_far = |entry: &Entry| axis.length(entry, entry.figure.value) > 2.0 * LONGEST * allowance;
     let breaks = allowance > 0.0 && (line.is_some() || entries.iter().any(is_far));
@@ -120,7 +127,7 @@ pub(super) fn against_targets(report: &Report, entries: &[Entry], slide: &mut Sl
     let mut rows = by_cause(report, entries, axis, longest, slide);
     for (row, entry) in rows.rows.iter_mut().zip(entries) {
         let bar = &mut row.bars[0];
-        let target = entry.limit().filter(|_| line.is_none() || axis == Axis::Allowance);
+        let target = entry.limit().filter(|_| line.is_none() || is_off_axis || axis == Axis::Allowance);
         let target = target.map_or_default(|limit| format!(" {}", Share(1.0 - limit)));
         let verdict = match entry.verdict() {
             Some(held) => Some(format!("{}{target}", slide.verb(held, entry.is_conditional))),
@@ -129,7 +136,11 @@ pub(super) fn against_targets(report: &Report, entries: &[Entry], slide: &mut Sl
         };
         bar.value = entry.availability();
         // After the verdict, a time would read as the margin, or as what the target allows.
-        bar.verdict = Vec::from_iter(entry.downtime().into_iter().chain(verdict)).join(", ");
+        bar.verdict = match (entry.downtime(), verdict) {
+            (Some(downtime), Some(verdict)) => format!("{downtime}, {verdict}"),
+            (Some(downtime), None) => format!("{downtime} a year"),
+            (None, verdict) => verdict.unwrap_or_default(),
+        };
         bar.color = entry.verdict().map(|held| palette::of_verdict(Some(held)));
         bar.limit = axis.limit(entry).filter(|_| line.is_none());
         bar.interval = axis.deciding_interval(entry);
@@ -137,7 +148,10 @@ pub(super) fn against_targets(report: &Report, entries: &[Entry], slide: &mut Sl
     if rows.rows.iter().any(|row| row.bars[0].limit.is_some()) {
         slide.subtitle.push("black marks are targets".into());
     }
-    rows.lines.extend(line);
+    match line {
+        Some(line) if is_off_axis => slide.subtitle.push(line.label),
+        line => rows.lines.extend(line),
+    }
     rows
 }
 
@@ -150,52 +164,49 @@ pub(super) fn by_cause(
     longest: f64,
     slide: &mut Slide,
 ) -> Rows<'static> {
+    let lengths = entries.iter().map(|entry| axis.length(entry, entry.figure.value).min(1.001 * longest));
+    let bars = Vec::from_iter(lengths.zip(entries.iter().map(|entry| entry.causes(report))));
+    slide.legend = legend(&bars);
     let mut rows = Vec::new();
-    let length = |entry: &Entry| axis.length(entry, entry.figure.value).min(1.001 * longest);
-    let ends = entries.iter().map(|entry| length(entry).max(axis.limit(entry).unwrap_or(0.0)));
-    let shortest_split = LEAST_SPLIT * ends.fold(0.0, f64::max);
-    for entry in entries {
-        let total = length(entry);
+    for (entry, (total, causes)) in entries.iter().zip(&bars) {
         let mut bar = Bar { value: terms::amount(&entry.figure), ..Bar::default() };
-        let causes = entry.causes(report);
         let mut from = 0.0;
-        for cause in causes.iter().take(2).filter(|cause| cause.share >= LEAST_PART && total >= shortest_split) {
-            let Some(color) = color_of(&cause.name.bare, slide) else { break };
-            let to = (from + cause.share * total).min(total);
+        for (color, name) in &slide.legend {
+            let Some(cause) = causes.iter().find(|cause| cause.name.bare == *name) else { continue };
+            let to = (from + cause.share * total).min(*total);
             let label = format!("{} {}", cause.label(), amount(entry, cause.share));
-            bar.parts.push(Part { from, to, color, label });
+            bar.parts.push(Part { from, to, color: *color, label });
             from = to;
         }
-        bar.parts.push(Part::new(from, total, if from == 0.0 { SLATE } else { GRAY }));
-        if let Some(first) = largest(&causes).filter(|first| first.share >= LEAST_PART) {
+        match bar.parts.last_mut() {
+            Some(last) if from > (1.0 - ROUNDING) * total => last.to = *total,
+            _ => bar.parts.push(Part::new(from, *total, if causes.is_empty() { SLATE } else { GRAY })),
+        }
+        if let Some(first) = largest(causes).filter(|first| first.share >= LEAST_PART) {
             bar.aside = format!("{} {}", if first.share > 0.5 { "mostly" } else { "largest cause:" }, first.label());
         }
         let row = Row::new(entry.name.clone(), bar);
         rows.push(Row { details: entry.details.clone(), is_bold: entry.is_bold, verdict: entry.verdict(), ..row });
     }
-    // A color of the legend that a bar lacks would otherwise read as a cause that it does not have.
-    let rest = if slide.legend.len() > 2 { "all but a bar's two largest causes" } else { "other causes" };
-    let has_room = legend_width(slide) + TEXT.width(rest) <= 0.78 * BODY.width();
-    slide.legend.push((GRAY, if has_room { rest } else { "other causes" }.into()));
+    slide.legend.push((GRAY, "other causes".into()));
     Rows { longest, ..Rows::new(rows, axis.unit()) }
 }
 
-/// In pixels, of the names alone.
-fn legend_width(slide: &Slide) -> f64 {
-    slide.legend.iter().map(|(_, name)| TEXT.width(name)).sum()
-}
-
-/// The color of a cause in the legend, to which it is added. None if the legend is full.
-fn color_of(cause: &str, slide: &mut Slide) -> Option<RGBColor> {
-    if let Some((color, _)) = slide.legend.iter().find(|(_, name)| name == cause) {
-        return Some(*color);
+/// The causes with the longest parts in bars of these lengths, as far as the colors and the line of the legend last.
+fn legend(bars: &[(f64, Vec<Cause>)]) -> Vec<(RGBColor, String)> {
+    let least = LEAST_COLORED * bars.iter().map(|(length, _)| *length).fold(0.0, f64::max);
+    let mut parts = Vec::new();
+    for (length, causes) in bars {
+        let visible = causes.iter().filter(|cause| cause.share >= LEAST_PART && cause.share * length >= least);
+        parts.extend(visible.map(|cause| (cause.share * length, &cause.name.bare)));
     }
-    let color = *COLORS.get(slide.legend.len())?;
-    if legend_width(slide) + TEXT.width(cause) > 0.7 * BODY.width() {
-        return None;
-    }
-    slide.legend.push((color, cause.into()));
-    Some(color)
+    parts.sort_by(|a, b| b.0.total_cmp(&a.0));
+    let mut room = 0.7 * BODY.width();
+    let names = distinct(parts.into_iter().map(|(_, name)| name.clone())).into_iter().take_while(|name| {
+        room -= TEXT.width(name);
+        room >= 0.0
+    });
+    COLORS.into_iter().zip(names).collect()
 }
 
 /// A share of the downtime of an entry.

@@ -5,6 +5,7 @@ use crate::annual::year::downtimes;
 use crate::chart::contender::{Contender, against_target, shared_objective};
 use crate::chart::names::{self, Noun};
 use crate::chart::slide::Label;
+use crate::failure::alike::group_alike;
 use crate::format::basis::by_kind;
 use crate::format::terms;
 use hadr_core::numerals::magnitude;
@@ -183,13 +184,27 @@ impl<'a> Entry<'a> {
             });
         }
         let own = self.objective.as_ref().and_then(|objective| report.objective(&objective.name));
-        if let Some(objective) = own.filter(|objective| causes.is_empty() && objective.value == self.figure.value) {
-            causes = causes_of_verdict(report, objective);
+        match own.filter(|objective| causes.is_empty() && objective.value == self.figure.value) {
+            Some(objective) => causes_of_verdict(report, objective),
+            None => ranked(report, causes),
         }
-        causes.retain(|cause| cause.share > 0.0);
-        causes.sort_by(|a, b| b.share.total_cmp(&a.share));
-        causes
     }
+}
+
+/// The largest first. The failures of one and of several servers of a pool are one cause.
+fn ranked(report: &Report, all: Vec<Cause>) -> Vec<Cause> {
+    let mut causes = Vec::new();
+    for mut same in group_alike(all, |a, b| a.pool.is_some() && a.pool == b.pool) {
+        let share = same.iter().map(|cause| cause.share).sum();
+        let mut cause = Cause { share, ..same.remove(0) };
+        if let Some(pool) = cause.pool.as_ref().filter(|_| !same.is_empty()) {
+            cause.name = names::pool(report, pool);
+        }
+        causes.push(cause);
+    }
+    causes.retain(|cause| cause.share > 0.0);
+    causes.sort_by(|a, b| b.share.total_cmp(&a.share));
+    causes
 }
 
 fn pool_of(CutSet(causes): &CutSet) -> Option<String> {
@@ -199,18 +214,11 @@ fn pool_of(CutSet(causes): &CutSet) -> Option<String> {
     }
 }
 
-/// The first of these ranked causes, if no other can be larger. The failures of one and of several servers of a pool
-/// count together, and the downtime that is not listed may belong to any rival.
+/// The first of these ranked causes, if no other can be larger. The downtime that is not listed may belong to any rival.
 pub(super) fn largest(causes: &[Cause]) -> Option<&Cause> {
-    let (first, others) = causes.split_first()?;
-    let is_same_pool = |a: &Cause, b: &Cause| a.pool.is_some() && a.pool == b.pool;
-    let whole = |cause: &Cause| match cause.pool {
-        Some(_) => causes.iter().filter(|other| is_same_pool(cause, other)).map(|other| other.share).sum(),
-        None => cause.share,
-    };
-    let rival = others.iter().filter(|other| !is_same_pool(first, other)).map(whole).fold(0.0, f64::max);
+    let rival = causes.get(1).map_or(0.0, |second| second.share);
     let unlisted = 1.0 - causes.iter().map(|cause| cause.share).sum::<f64>();
-    (whole(first) > rival + unlisted.max(0.0)).then_some(first)
+    causes.first().filter(|first| first.share > rival + unlisted.max(0.0))
 }
 
 /// The unavailability of a common target, if the usual two digits round to it and the interval includes it.
@@ -244,7 +252,7 @@ fn within_precision(figure: &Figure) -> Option<f64> {
     Some(steps * step)
 }
 
-/// The causes of the annual figure that an objective judges.
+/// The causes of the annual figure that an objective judges, the largest first.
 pub(in crate::chart) fn causes_of_verdict(report: &Report, objective: &Verdict) -> Vec<Cause> {
     let Some(Arithmetic::Annual(sum)) = objective.reason.as_ref().map(|reason| &reason.arithmetic) else {
         return Vec::new();
@@ -260,7 +268,7 @@ pub(in crate::chart) fn causes_of_verdict(report: &Report, objective: &Verdict) 
         let pool = term.cut_set.as_ref().and_then(pool_of);
         causes.push(Cause { name, share: term.value / objective.value, is_default, pool });
     }
-    causes
+    ranked(report, causes)
 }
 
 fn total<'r>(rows: &'r [Row], figure: &Figure) -> Option<&'r Row> {
@@ -339,11 +347,17 @@ pub(super) fn by_subject(all: Vec<Entry<'_>>) -> Vec<Entry<'_>> {
 /// out if it only repeats a feature.
 pub(super) fn by_feature<'a>(all: Vec<Entry<'a>>) -> Vec<Entry<'a>> {
     let key = |entry: &Entry| (entry.feature().map(String::from), entry.objective.as_ref().map(|one| one.name.clone()));
+    let has_full_service = all.iter().any(|entry| entry.feature() == Some(FULL_SERVICE));
     let mut kept: Vec<Entry> = Vec::new();
     for mut entry in all {
         if kept.iter().all(|other| key(other) != key(&entry)) {
-            entry.name = entry.feature().map_or("whole service", terms::feature).to_owned();
-            entry.name += &scope(&entry.figure.id.measure);
+            let (name, downtime) = match entry.feature() {
+                Some(FULL_SERVICE) => (FULL_SERVICE, Some(terms::feature(FULL_SERVICE))),
+                Some(feature) => (feature, None),
+                None => (if has_full_service { "any service" } else { "whole service" }, Some("completely down")),
+            };
+            entry.name = format!("{name}{}", scope(&entry.figure.id.measure));
+            entry.details.extend(downtime.map(|text| Label::plain(text.into())));
             kept.push(entry);
         }
     }
@@ -388,9 +402,14 @@ fn strictest<'a>(card: &'a Scorecard, Figure { id, .. }: &Figure) -> Option<&'a 
     covering.min_by(|a, b| a.limit.total_cmp(&b.limit))
 }
 
-/// Which downtime counts, unless all does: `, in service hours`.
-pub(super) fn scope(measure: &Measure) -> String {
-    let hours = if measure.counted_share() < 1.0 { ", in service hours" } else { "" };
+/// Which downtime counts, unless all does.
+pub(super) fn counted(measure: &Measure) -> Vec<&'static str> {
+    let hours = (measure.counted_share() < 1.0).then_some("in service hours");
     let excludes = measure.conditions.contains(&Condition::ExcludingMaintenance);
-    format!("{hours}{}", if excludes { ", excluding maintenance" } else { "" })
+    hours.into_iter().chain(excludes.then_some("excluding maintenance")).collect()
+}
+
+/// The same after a name: `, in service hours`.
+pub(super) fn scope(measure: &Measure) -> String {
+    counted(measure).into_iter().flat_map(|words| [", ", words]).collect()
 }

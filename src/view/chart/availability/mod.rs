@@ -101,10 +101,7 @@ impl<'a> Chart<'a> {
         let mut entries = entry::by_feature(all);
         entries.dedup_by(|next, first| next.feature() == first.feature());
         let worst = &entries[0];
-        let mut causes = worst.causes(report);
-        for cause in &mut causes {
-            cause.is_default |= worst.basis().is_some_and(|basis| basis.stated == 0.0);
-        }
+        let causes = worst.causes(report);
         let title = title::of_causes(worst, causes.first());
         let about = match entries.len() {
             1 => format!("Expected downtime per year{whose}, by cause"),
@@ -115,10 +112,10 @@ impl<'a> Chart<'a> {
         if let [first, second, ..] = &causes[..]
             && second.share >= 0.9 * first.share
         {
-            slide.extend_title(&format!("{} {}", second.name.definite(), bars::amount(worst, second.share)));
+            slide.extend_title(&format!("{} {}", second.name.definite, bars::amount(worst, second.share)));
         }
         for entry in entries.iter().filter(|entry| entry.verdict().is_some_and(|held| held != Held::Met)) {
-            title::alert_unmet(entry, entries.len() > 1, &mut slide);
+            title::alert_unmet(report, &entries, entry, &mut slide);
         }
         if worst.figure.id.of.as_ref().is_some_and(|group| report.is_weighted(group)) {
             slide.notes.push("elapsed time; an availability weighs it by demand".into());
@@ -209,6 +206,7 @@ impl<'a> Chart<'a> {
             entries.iter_mut().for_each(|entry| entry.is_bold = entry.name == *own);
             let Some(own) = entries.iter().find(|entry| entry.is_bold) else { return Ok(None) };
             title::of_design(report, std::slice::from_ref(own), own, &mut slide);
+            title::add_alternatives(&entries, own, &mut slide);
             slide.alert_questions(report, report.objectives.iter());
         }
         let lacking = designs.iter().zip(&series.points).filter(|(_, point)| point.is_none());

@@ -16,7 +16,7 @@ use hadr_results::figure::amount::{availability, time};
 /// In pixels: the headings, the axis, the highest row, and the lowest with a label on its target.
 const HEADINGS: f64 = 36.0;
 const AXIS: f64 = 52.0;
-const HIGHEST: f64 = 120.0;
+const HIGHEST: f64 = 200.0;
 const ROOMY: f64 = 62.0;
 /// In pixels: the widest name and cause, the gap between columns, and the room for the label of a target and of a dot.
 const NAMES: f64 = 290.0;
@@ -113,7 +113,8 @@ fn draw_dot(entry: &Entry, verb: Option<&str>, scale: &Nines, (left, y): (f64, f
         let mark = scale.x(limit);
         end = x.max(mark);
         paper.line(vec![(mark, y), (x, y)], 6.0, color);
-        paper.line(vec![(mark, y - 0.25 * height), (mark, y + 0.25 * height)], 3.0, INK);
+        let half = (0.25 * height).min(30.0);
+        paper.line(vec![(mark, y - half), (mark, y + half)], 3.0, INK);
         let target = Share(1.0 - limit);
         if height >= ROOMY {
             paper.text(&format!("target {target}"), (mark - 8.0, y - 20.0), At::Right, Letters { size: 15.0, ..TEXT });

@@ -1,6 +1,6 @@
 //! The availability of one subject: its key figures, and a waterfall of its causes against the allowance.
 
-use super::bars::{self, Axis};
+use super::bars::{self, Axis, STRETCH};
 use super::entry::Entry;
 use crate::chart::Format;
 use crate::chart::figures::{self, KeyFigure};
@@ -21,8 +21,6 @@ const FIGURES: i32 = 160;
 const GAP: i32 = 14;
 /// The most causes with a row of their own.
 const CAUSES: usize = 4;
-/// An allowance beyond so many times the downtime would squeeze the causes into slivers, and stays off the axis.
-const STRETCH: f64 = 8.0;
 
 /// The longest outage that one failure with a known rate causes.
 struct WorstFailure {
@@ -49,7 +47,7 @@ pub(super) fn render(report: &Report, entry: &Entry, mut slide: Slide, format: F
         }
         shown.push(KeyFigure {
             value: Label { text: time(worst.seconds), color: VIOLET },
-            name: "longest outage, with mean times".into(),
+            name: "mean outage in the worst failure".into(),
             details: vec![Label::plain(format!("{}: {}", worst.occasion, how_often(worst.per_year, 2)))],
         });
     }
@@ -66,7 +64,8 @@ fn mean(entry: &Entry, slide: &mut Slide) -> KeyFigure {
     if let Some(limit) = entry.limit() {
         let verb = entry.verdict().map_or("target", |held| slide.verb(held, entry.is_conditional));
         color = palette::of_verdict(entry.verdict());
-        let allowed = if entry.figure.id.is_weighted { String::new() } else { format!(" ({})", entry.time(limit)) };
+        let allowed = (!entry.figure.id.is_weighted).then(|| format!(", which allows {}", entry.time(limit)));
+        let allowed = allowed.unwrap_or_default();
         details.push(Label { text: format!("{verb} {}{allowed}", Share(1.0 - limit)), color });
     }
     KeyFigure { value: Label { text: entry.availability(), color }, name: "mean availability".into(), details }

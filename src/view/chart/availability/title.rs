@@ -1,23 +1,20 @@
 //! The findings of the charts of annual downtime.
 
 use super::bars;
-use super::entry::{Cause, Entry, scope};
+use super::entry::{Cause, Entry, counted, scope};
 use crate::chart::contender::Contender;
-use crate::chart::palette;
 use crate::chart::slide::Slide;
 use crate::chart::subject::open_misses;
+use crate::chart::{names, palette};
 use crate::designs::scorecards::cost;
 use crate::format::terms::{self, capitalized};
 use hadr_core::value::Share;
+use hadr_results::estate::is_list;
 use hadr_results::{FULL_SERVICE, Held, Report};
 
 /// Sets the title for the rows of one design, of which `worst` matters most.
 pub(super) fn of_design(report: &Report, entries: &[Entry], worst: &Entry, slide: &mut Slide) {
-    let of = if entries.len() > 1 {
-        format!(" of {}", subject(report, entries, worst))
-    } else {
-        worst.figure.id.measure.feature.iter().map(|feature| format!(" of {feature}")).collect()
-    };
+    let of = whose(report, entries, worst);
     let availability = worst.availability();
     let finding = match (worst.verdict().zip(worst.limit()), worst.downtime()) {
         _ if let Some(misses) = worst.objective.as_ref().and_then(|one| open_misses(report, one)) => {
@@ -45,6 +42,51 @@ pub(super) fn of_design(report: &Report, entries: &[Entry], worst: &Entry, slide
     }
 }
 
+/// Continues the title on the design `own` with what the others achieve.
+pub(super) fn add_alternatives(entries: &[Entry], own: &Entry, slide: &mut Slide) {
+    let others = Vec::from_iter(entries.iter().filter(|entry| entry.name != own.name));
+    if others.iter().any(|other| other.limit() != own.limit()) {
+        return;
+    }
+    let with = |held| Vec::from_iter(others.iter().copied().filter(move |other| other.verdict() == Some(held)));
+    let passing = with(Held::Met);
+    let verb = slide.verb(Held::Met, passing.iter().any(|entry| entry.is_conditional));
+    let best = others.iter().min_by(|a, b| a.figure.value.total_cmp(&b.figure.value));
+    let clause = match (own.verdict(), &passing[..], best) {
+        (Some(Held::Met), ..) | (.., None) => return,
+        (_, [only], _) => format!("{} {verb} it", quoted(only)),
+        (_, all, _) if all.len() == others.len() => format!("every alternative {verb} it"),
+        (_, [_, ..], _) => format!("each of {} alternatives {verb} it", passing.len()),
+        _ if with(Held::Missed).len() == others.len() => "no alternative meets it".into(),
+        (.., Some(best)) if best.figure.extent()[2] < own.figure.extent()[1] => {
+            format!("{} reaches {}", quoted(best), best.availability())
+        }
+        _ => return,
+    };
+    slide.set_title(format!("{}; {clause}", slide.title));
+}
+
+/// What follows "availability" to tell an entry from the others: ` of “pay” for staff (in service hours)`.
+fn whose(report: &Report, entries: &[Entry], entry: &Entry) -> String {
+    if entries.len() > 1 && is_list(report) {
+        return format!(" of {}", entry.name);
+    }
+    let id = &entry.figure.id;
+    let mut text = match entry.feature() {
+        Some(FULL_SERVICE) => format!(" of {FULL_SERVICE}"),
+        feature => feature.map_or_default(|feature| format!(" of “{feature}”")),
+    };
+    let has_peers = entries.iter().any(|other| other.feature() == entry.feature() && other.figure.id.of != id.of);
+    if let Some(group) = id.of.as_ref().filter(|_| has_peers) {
+        text += &format!(" for {}", names::plain(report, &report.titled(group)));
+    }
+    let counted = counted(&id.measure);
+    if !counted.is_empty() {
+        text += &format!(" ({})", counted.join(", "));
+    }
+    text
+}
+
 /// The name of a row as a noun. "Down or degraded" names the downtime, and not what is available.
 fn subject(report: &Report, entries: &[Entry], entry: &Entry) -> String {
     if entry.feature() != Some(FULL_SERVICE) {
@@ -64,7 +106,7 @@ fn of_passes(report: &Report, entries: &[Entry], slide: &mut Slide) {
     let verb = slide.verb(Held::Met, is_conditional);
     let mark = if is_conditional { "*" } else { "" };
     let mut title = match passing[..] {
-        [only] => format!("Availability of {} {verb} its target", name(only)),
+        [only] => format!("Availability{} {verb} its target", whose(report, entries, only)),
         [one, other] => capitalized(&format!("{} and {} meet{mark} their targets", name(one), name(other))),
         _ => format!("All {} availabilities with a target meet{mark} it", passing.len()),
     };
@@ -144,19 +186,23 @@ pub(super) fn of_causes(worst: &Entry, first: Option<&Cause>) -> String {
         };
     };
     let part = bars::amount(worst, cause.share);
+    let downtime = if worst.feature() == Some(FULL_SERVICE) { "down or degraded time" } else { "downtime" };
     capitalized(&match &worst.figure.id.measure.feature {
         Some(feature) => {
-            format!("{} {feature} for {part} a year", cause.name.with_verb(["stops", "stop"]))
+            format!("{} “{feature}” for {part} a year", cause.name.with_verb(["stops", "stop"]))
         }
-        None if part == total => format!("{} {part} of downtime a year", cause.name.with_verb(["causes", "cause"])),
-        None => format!("{} {part} of the {total} of downtime a year", cause.name.with_verb(["causes", "cause"])),
+        None if part == total => format!("{} {part} of {downtime} a year", cause.name.with_verb(["causes", "cause"])),
+        None => format!("{} {part} of the {total} of {downtime} a year", cause.name.with_verb(["causes", "cause"])),
     })
 }
 
 /// For a chart whose marks have no verdicts.
-pub(in crate::chart) fn alert_unmet(entry: &Entry, names_entry: bool, slide: &mut Slide) {
+pub(super) fn alert_unmet(report: &Report, entries: &[Entry], entry: &Entry, slide: &mut Slide) {
     let Some((held, limit)) = entry.verdict().zip(entry.limit()) else { return };
-    let subject = if names_entry { format!("the downtime of {}", entry.name) } else { "the total".into() };
+    let subject = match entries {
+        [_] => "the total".into(),
+        _ => format!("the availability{}", whose(report, entries, entry)),
+    };
     let verb = slide.verb(held, entry.is_conditional);
     let text = format!("{subject} {verb} {}, which allows {}", Share(1.0 - limit), entry.time(limit));
     slide.alert(text, palette::of_verdict(Some(held)));
