@@ -275,19 +275,36 @@ fn a_largest_cause_is_named_only_if_no_other_can_be_larger() {
 }
 
 /// Three outages of 1 h a year meet 99.9% on average, and each misses the 44 min of its month.
-#[test]
-fn an_sla_without_a_limit_on_its_months_leads_with_those_that_miss() {
-    let text = "{hadr: 1, places: {dc: {failures: {}}}, study: {year: {trials: 50, sampling: plain}},
+const OPEN_SLA: &str = "{hadr: 1, places: {dc: {failures: {}}}, study: {year: {trials: 50, sampling: plain}},
         services: {web: {mtbf: 4 months, mttr: {uniform: [59 min, 61 min]}, health_check: none}},
         users: {staff: {count: 10, enter: web}},
         objectives: {sla: {availability: {at_least: 99.9%, window: 1 month}}}}";
-    let report = run(text);
+
+#[test]
+fn an_sla_without_a_limit_on_its_months_leads_with_those_that_miss() {
+    let report = run(OPEN_SLA);
+    assert_eq!(hadr::view::page(&report).matches("Out of 100 months").count(), 1);
     for picture in [chart(&report).availability(false), chart(&report).summary()] {
         assert_says(&Svg::new(picture).title(), &["One month in ", "will miss the 99.9% SLA"]);
     }
     for picture in [chart(&report).availability(true), chart(&report).objectives()] {
         assert_says(&Svg::new(picture).title(), &["% of months miss 99.9%"]);
     }
+}
+
+#[test]
+fn designs_with_such_an_sla_are_compared_by_their_months() {
+    let model = model(OPEN_SLA);
+    let report = Study::new(&model).trials(0).threads(1).sweep("services.web.mtbf", ["4 months", "1 year"]).unwrap();
+    let cards = report.comparison.as_ref().unwrap().scorecards();
+    // 1 - exp(-1/4) = 22% of the months have an outage, or 1 - exp(-1/12) = 8%.
+    let [often, seldom] = [0, 1].map(|design| cards[design].contracts[0].missed.value);
+    assert!((0.16..0.28).contains(&often) && (0.04..0.12).contains(&seldom), "{often} and {seldom}");
+    let [often, seldom] = [often, seldom].map(hadr_results::figure::amount::percent);
+    let chart = chart(&report);
+    assert_says(&Svg::new(chart.availability(false)).title(), &[&format!("{seldom} to {often} of months miss 99.9%")]);
+    assert_says(&Svg::new(chart.sweep()).title(), &[&format!("{often} of months miss 99.9% with"), &seldom]);
+    assert_says(&Svg::new(chart.designs()).words(), &[&often, &seldom]);
 }
 
 #[test]

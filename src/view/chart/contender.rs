@@ -358,11 +358,16 @@ pub(super) fn passing(series: &Series) -> String {
     format!("{met} of {}", plural(verdicts.len(), "design"))
 }
 
-/// `Recovery time ranges from 26 s to 14 h`.
-fn range_of(series: &Series) -> String {
+/// The least and the greatest figure of a series.
+pub(super) fn extremes(series: &Series) -> [String; 2] {
     let mut points: Vec<&Point> = series.present_points().collect();
     points.sort_by(|a, b| a.figure.value.total_cmp(&b.figure.value));
-    let [least, most] = [points.first(), points.last()].map(|end| end.map_or_default(|point| marked(series, point)));
+    [points.first(), points.last()].map(|end| end.map_or_default(|point| marked(series, point)))
+}
+
+/// `Recovery time ranges from 26 s to 14 h`.
+fn range_of(series: &Series) -> String {
+    let [least, most] = extremes(series);
     let range =
         if least == most { format!("is {least} in every design") } else { format!("ranges from {least} to {most}") };
     let subject = if series.is_weighted() { "Availability" } else { quantity(series) };

@@ -9,6 +9,7 @@ use super::palette::BLUE;
 use super::request::Chart;
 use super::rows::{self, Bar, Row, Rows, Unit};
 use super::slide::Slide;
+use super::subject::OpenSla;
 use crate::designs::recommendation::tradeoff_against;
 use crate::outline::sensitivity_of;
 use hadr_core::phrase::some_of;
@@ -96,7 +97,9 @@ impl Chart<'_> {
             let measure = &series.measure;
             (series.objective().is_none(), !measure.is_frequency(), !measure.counts_misses(), !measure.is_annual())
         });
-        Ok(Series::most_relevant(all, usize::MAX))
+        let mut ranked = Series::most_relevant(all, usize::MAX);
+        OpenSla::put_first(&mut ranked, &cards);
+        Ok(ranked)
     }
 }
 

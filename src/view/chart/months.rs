@@ -3,15 +3,16 @@
 use super::availability::bars::cause_rows;
 use super::availability::entry::causes_of_verdict;
 use super::letters::{Letters, SOFT};
-use super::palette::{self, GRAY, tint};
+use super::palette::{self, GRAY, OCHER, tint};
 use super::paper::{At, Paper};
 use super::request::Chart;
 use super::rows::{Bar, Row, Rows, Unit, positions};
 use super::slide::{BOLD, Frame, NOTE};
+use super::subject::open_contract;
 use crate::format::terms::{self, capitalized};
 use hadr_core::numerals::number;
 use hadr_core::value::Share;
-use hadr_results::figure::amount::{percent, time};
+use hadr_results::figure::amount::{percent, time, yearly};
 use hadr_results::objective::contract::{Contract, WindowsAbove, share_of_periods_text};
 use hadr_results::{Held, Metric};
 use plotters::style::RGBColor;
@@ -67,9 +68,12 @@ impl Chart<'_> {
             }
         } else if objective.verdict == Held::Missed {
             slide.notes.push("the annual average misses it too".into());
+        } else if open_contract(report, objective).is_some() {
+            slide.subtitle.push(format!("the mean is {}", yearly(objective.value, objective.interval).availability));
+        } else if objective.verdict == Held::Undecided {
+            slide.alert("the annual average may miss it too".into(), OCHER);
         }
-        let shown = [&*objective.name];
-        slide.alert_design(report, if objective.verdict == Held::Undecided { &[] } else { &shown });
+        slide.alert_design(report, &[&objective.name]);
         slide.notes.extend(
             contract.years_with_miss.iter().map(|years| format!("{} have a miss", share_of_periods_text(years))),
         );
@@ -124,6 +128,9 @@ fn bands(contract: &Contract, target: Share, window: f64) -> Vec<Band> {
         bands.push(Band { periods, color, heading, downtime });
     }
     bands.retain(|band| band.periods > 0);
+    if let [only] = &mut bands[..] {
+        (only.heading, only.color) = ("SLA missed".into(), palette::of_verdict(Some(Held::Missed)));
+    }
     let downtime = format!("down {} or less", downtime(&missed));
     bands.push(Band { periods: 100_usize.saturating_sub(counted), color: GRAY, heading: "SLA met".into(), downtime });
     bands

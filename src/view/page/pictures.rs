@@ -17,6 +17,10 @@ pub(super) fn draw(report: &Report, picture: &Picture) -> Html {
 fn try_draw(report: &Report, picture: &Picture) -> Option<Html> {
     let chart = Chart::new(report, Format::Svg);
     let (label, svg) = match picture {
+        // The months that miss an SLA are the next picture, and the table beside this one has the means.
+        Picture::Availability if !report.contracts.is_empty() && chart.availability(false) == chart.exceedance() => {
+            ("Availability", chart.availability(true))
+        }
         Picture::Availability => ("Availability", chart.availability(false)),
         Picture::Backtest => ("Backtest", chart.backtest()),
         Picture::Causes => ("Downtime by cause", chart.causes()),

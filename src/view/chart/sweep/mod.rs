@@ -9,7 +9,7 @@ use super::names;
 use super::palette::{self, OCHER};
 use super::request::Chart;
 use super::slide::Slide;
-use super::subject::default_rates;
+use super::subject::{OpenSla, default_rates};
 use crate::designs::boundary::Boundary;
 use crate::designs::scorecards::{mark_meaning, passes_with_overload};
 use crate::format::terms::{self, with_space_before_unit};
@@ -137,6 +137,7 @@ impl Chart<'_> {
                 return Ok(Series::most_relevant(all, PANELS));
             }
         }
+        OpenSla::put_first(&mut ranked, &cards(designs));
         // A figure that nothing judges does not get a third panel, which would flatten the others.
         let further = ranked.split_off(ranked.len().min(2));
         ranked.extend(further.into_iter().filter(|series| series.objective().is_some()));
@@ -168,7 +169,7 @@ impl Chart<'_> {
             _ => Boundary::of_designs(parameter.path, &parameter.values, &cards(designs))
                 .map(|boundary| ("All objectives are".to_owned(), boundary)),
         };
-        let is_unjudged = first.measure.is_annual() && first.objective().is_none();
+        let is_unjudged = (first.measure.is_annual() || first.measure.counts_misses()) && first.objective().is_none();
         if let Some((lead, boundary)) = boundary.filter(|(_, boundary)| boundary.design.is_some() || !is_unjudged) {
             return Some((format!("{lead} {}", boundary.text), Some(boundary)));
         }
@@ -177,7 +178,12 @@ impl Chart<'_> {
         let [Some((from, start)), Some((to, end))] = ends else { return None };
         let [from, to] = [from, to].map(|point| label(first, point));
         let start = names::setting(None, parameter.path, &start);
-        let trend = format!("Availability is {from} with {start}, and {to} with {end}");
+        let trend = match first.measure.window().filter(|_| first.measure.counts_misses()) {
+            Some((_, target)) => {
+                format!("{from} of {} miss {target} with {start}, and {to} with {end}", first.measure.periods())
+            }
+            None => format!("Availability is {from} with {start}, and {to} with {end}"),
+        };
         let is_never_met =
             first.measure.is_annual() && first.present_points().all(|point| point.verdict() != Some(Held::Met));
         match shared_objective(first).filter(|_| is_never_met) {
