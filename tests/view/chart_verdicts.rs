@@ -98,7 +98,7 @@ fn both_charts_of_a_failure_have_its_outage_and_the_timeline_its_phases() {
 fn a_timeline_within_its_rto_states_the_figure_that_misses_it() {
     let model = model(SERVER);
     let report = Study::new(&model).without_annual_estimate().run().unwrap();
-    let alert = format!("Misses the objective “back” ({}, target 90 min)", time(report.objectives[0].value));
+    let alert = format!("“back” ({} at the 95th percentile, target 90 min)", time(report.objectives[0].value));
     assert_says(
         &Svg::new(chart(&report).timeline(None)).words().replace('~', ""),
         &["down for 1 h", "misses RTO 90 min", &alert],

@@ -320,7 +320,7 @@ fn the_slide_of_a_failure_has_each_miss_with_its_judged_figure() {
     let single = "{hadr: 1, services: {web: {mtbf: 1 y, mttr: 4 h}}, users: {staff: {count: 10, enter: web}},
         objectives: {back: {rto: 1 h}}}";
     let (svg, judged) = slide(single, "instance web/1");
-    assert_says(&svg, &["down for 4 h", &format!("{}, target", time(judged))]);
+    assert_says(&svg, &["down for 4 h", &format!("{} at the 95th percentile, target", time(judged))]);
 }
 
 #[test]

@@ -89,7 +89,7 @@ fn a_verdict_that_the_plotted_trial_contradicts_says_so() {
     let asked = RunOptions { only: Some("site east".into()), trials: Some(20), ..RunOptions::default() };
     let report = run_failures(read(TIERS, &settings).designs.remove(0), &asked);
     let judged = hadr_results::figure::amount::time(report.objectives[0].value);
-    let alert = format!("Misses the objective “quick” ({judged}, target 80 s)");
+    let alert = format!("Misses the objective “quick” ({judged} at the 95th percentile, target 80 s)");
     assert_says(&timeline(&report).words().replace('~', ""), &["down for 1 min", &alert]);
 }
 

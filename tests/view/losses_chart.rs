@@ -66,7 +66,9 @@ fn each_shipped_design_has_the_rows_of_its_summary() {
             let name: String = row.split(' ').next().unwrap().chars().take(8).collect();
             let is_its_line = |line: &&str| {
                 let line = line.trim_start_matches(['!', ' ']).to_lowercase();
-                [&*line, line.trim_start_matches("site ")].iter().any(|text| text.starts_with(&name.to_lowercase()))
+                [&*line, line.trim_start_matches("site "), line.trim_start_matches("disaster ")]
+                    .iter()
+                    .any(|text| text.starts_with(&name.to_lowercase()))
             };
             assert!(lines.find(is_its_line).is_some(), "{path:?}: {row} in\n{table}");
         }

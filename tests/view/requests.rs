@@ -64,7 +64,7 @@ fn different_targets_are_not_lent_to_a_design_without_one() {
 fn a_sweep_of_repair_times_names_the_longest_that_passes() {
     let report = swept(SERVER, "services.web.mttr", &["24h", "2h", "6h", "48h"]);
     let svg = Svg::new(chart(&report).sweep());
-    assert_eq!(svg.title(), "The target of 99% is met up to 6 h (web MTTR), but not at 24 h");
+    assert_eq!(svg.title(), "The target of 99% is met up to 6 h (web repair time), but not at 24 h");
     let [passes, misses] = ["fill=\"#0A7350\"", "fill=\"#A51C30\""].map(|color| svg.dots_in(color));
     assert_near!(svg.text("met up to 6 h").x, passes[1].0, PIXELS);
     assert!(passes[0].1 < passes[1].1 && passes[1].1 < svg.limit().1 && svg.limit().1 < misses[0].1);

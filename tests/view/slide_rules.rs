@@ -249,7 +249,7 @@ Billing,4 h,backup,6 h,,York,Leeds",
 fn the_changes_begin_with_the_applications_that_are_fixed() {
     let [before, after] = [9, 1].map(|work| applications([9; 13].into_iter().chain([work; 3])));
     let svg = Svg::new(chart(&after).changes(&before, &[]));
-    assert_says(&svg.words(), &["app15 before: 10 h 30 min 2 h 30 min meets", "app00 10 h 30 min as before"]);
+    assert_says(&svg.words(), &["app15 before: 10 h 30 min 2 h 30 min meets", "app00 10 h 30 min (unchanged)"]);
     assert!(["app13", "app14", "app15", "app00"].map(|name| svg.text(name).y).is_sorted());
 }
 
@@ -381,4 +381,20 @@ fn a_target_far_beyond_all_bars_stays_off_the_axis() {
     assert_eq!(svg.words().matches(", meets 95%").count(), 3);
     let [left, _, right, _] = svg.shapes(BLUE)[0];
     assert!(right - left > 300.0, "{left} to {right}");
+}
+
+/// On-call notices the loss after 10 min and decides in 30 min, and the replica in Bern is 10 min behind.
+#[test]
+fn a_miss_has_its_reason_in_a_few_words() {
+    let report = mean_times(
+        "{hadr: 1, places: [Zurich, Bern], people: {on-call: {notice: 10 min, decide: 30 min}},
+          services: {records: {in: Zurich, failover: {decided_by: on-call}, copies: {remote: {in: Bern, lag: 10 min}}}},
+          users: {agents: {count: 10, enter: records}},
+          objectives: {back: {rto: 30 min, after: disaster}, kept: {rpo: 5 min, after: disaster}}}",
+    );
+    assert_says(
+        &Svg::new(chart(&report).summary()).words(),
+        &["Longest phases: decision (30 min), detection (10 min).", "The replica of records that takes over is 10 min"],
+    );
+    assert_says(&Svg::new(chart(&report).losses()).title(), &["If Zurich is destroyed, "]);
 }

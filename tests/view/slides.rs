@@ -30,7 +30,7 @@ fn the_first_slide_says_whether_why_and_how_often() {
     assert_says(
         &slide,
         &[
-            "“headroom” is missed: 150% load, against 80%",
+            "“headroom” is missed: 150% load, against a target of 80%",
             "900 users goes to 1 instance of web, which has room for 600",
             "once in 5 years",
         ],
@@ -128,11 +128,8 @@ fn long_names_keep_the_part_that_differs() {
 #[test]
 fn the_summary_of_a_scenario_has_its_objectives_and_failures() {
     let svg = Svg::new(chart(&mean_times(POOL)).summary());
-    assert_eq!(svg.title(), "“headroom” is missed: 150% load, against 80%");
-    assert_says(
-        &svg.words(),
-        &["150% load misses target 80%", "If one of the web servers fails, “headroom” is missed"],
-    );
+    assert_eq!(svg.title(), "The objective “headroom” is missed: 150% load, against a target of 80%");
+    assert_says(&svg.words(), &["150% load misses target 80%", "headroom if one of the web servers fails"]);
     assert!(!svg.words().says("application"));
 }
 

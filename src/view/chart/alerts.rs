@@ -7,9 +7,11 @@ use crate::failure::effects::judged::{FailureJudgment, by_failure};
 use crate::failure::{overload, scope};
 use crate::format::markup::Backticks;
 use crate::format::terms;
+use crate::objective::reason_lines::judged_percentile;
 use hadr_core::phrase::{some_of, truncate};
 use hadr_results::estate::{figure_label, objective_label};
 use hadr_results::failure::overload::{PoolOverload, utilization_text};
+use hadr_results::figure::amount::reads_longer;
 use hadr_results::{ALWAYS, Held, Metric, Report, Verdict};
 
 /// The most columns of the name of an objective.
@@ -73,13 +75,28 @@ impl Slide {
                 let name = truncate(&figure_label(report, objective), NAME);
                 let limit = report.target_of(objective);
                 let is_endless = objective.metric == Metric::TimeToRecover && judged.value.is_infinite();
-                let figure = if is_endless { "no recovery".into() } else { judged.figure() + scope::clock(objective) };
+                let figure = if is_endless {
+                    "no recovery".into()
+                } else {
+                    judged.figure() + scope::clock(objective) + &statistic(judged)
+                };
                 format!("“{name}” ({figure}, target {limit})")
             });
             self.alert_named(verb, &Vec::from_iter(texts), first.verdict);
         }
         self.alert_questions(report, unmet.iter().map(|judged| judged.objective));
     }
+}
+
+/// ` at the 95th percentile`, for a recovery time that is longer than the one with mean times, which charts draw.
+pub(super) fn statistic(judged: &FailureJudgment) -> String {
+    let objective = judged.objective;
+    let is_longer = objective.metric == Metric::TimeToRecover
+        && objective
+            .failures
+            .iter()
+            .any(|case| case.value == judged.value && reads_longer(case.value, case.mean_times));
+    judged_percentile(objective).filter(|_| is_longer).map_or_default(|name| format!(" at the {name}"))
 }
 
 /// Each objective once, with its worst start. A name without a time stands for all its starts.

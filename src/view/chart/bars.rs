@@ -1,11 +1,10 @@
 //! One figure of several designs, as a bar for each.
 
-use super::contender::{Contender, against_target, marked};
+use super::contender::{Contender, against_target, key_to_marks, marked};
 use super::limits::Limit;
 use super::palette::{self, BLUE};
 use super::rows::{Bar, Row, Rows, Unit};
 use super::slide::Slide;
-use crate::designs::scorecards::mark_meaning;
 use hadr_results::comparison::series::Series;
 use hadr_results::{Held, Metric, Report};
 
@@ -40,7 +39,7 @@ pub(super) fn of_series(report: &Report, designs: &[Contender], series: &Series,
         let row = Row::new(design.title.clone(), bar);
         rows.push(Row { details: design.details(report, objective), is_bold: design.is_best, ..row });
     }
-    slide.cautions.extend(mark_meaning([series]).map(String::from));
+    slide.cautions.extend(key_to_marks([series]));
     let longest = line.iter().map(|line| LONGEST * line.value).find(|longest| *longest > 0.0);
     Rows { lines: Vec::from_iter(line), longest: longest.unwrap_or(f64::INFINITY), ..Rows::new(rows, unit(series)) }
 }

@@ -4,7 +4,7 @@ use super::estate;
 use super::names;
 use super::objectives::{ABOUT, Gauge, gauges};
 use super::request::Chart;
-use super::rows::Row;
+use super::rows::{ROWS, Row, Rows};
 use super::slide::{BODY, Label, Slide, TEXT, is_incomplete};
 use hadr_core::phrase::{one_line, plural};
 use hadr_results::estate::{Application, Headline, applications, is_estate, objective_label};
@@ -12,6 +12,8 @@ use hadr_results::{Held, Report};
 
 /// The most columns of a change in the title.
 const NAME: usize = 28;
+/// Passes that do not change fill a slide only up to this number of rows.
+const FILLED: usize = 8;
 
 /// The order of the rows: first those whose verdict changes, then the worse verdict, and then a figure that changes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -55,8 +57,12 @@ impl Chart<'_> {
         }
         slide.set_title(format!("{count}{} ({count_before} before)", change(before, self.report)));
         rows.sort_by_key(|(rank, _)| *rank);
+        let is_news = |(rank, row): &&(Rank, Row)| {
+            !rank.keeps_verdict || !rank.keeps_figure || row.verdict.is_some_and(|held| held != Held::Met)
+        };
+        let most = rows.iter().filter(is_news).count().clamp(FILLED, ROWS);
         let rows = rows.into_iter().map(|(rank, row)| Row { is_bold: !rank.keeps_verdict, ..row });
-        gauges(rows.collect()).render(&slide, self.format)
+        Rows { most, ..gauges(rows.collect()) }.render(&slide, self.format)
     }
 }
 
@@ -90,7 +96,7 @@ fn row(name: &str, [before, after]: [Option<Gauge>; 2], verdict: Option<Held>) -
         _ => {}
     }
     if is_unchanged {
-        row.bars.extend(after.map(|after| Gauge { result: format!("{} as before", after.result), ..after }.bar()));
+        row.bars.extend(after.map(|after| Gauge { result: format!("{} (unchanged)", after.result), ..after }.bar()));
     } else {
         row.bars.extend(before.map(|before| before.earlier_bar(after.as_ref())));
         row.bars.extend(after.map(Gauge::bar));

@@ -6,11 +6,10 @@ use super::scale::Scale;
 use super::slide::Label;
 use crate::designs::{boundary, recommendation, scorecards};
 use crate::failure::alike::group_alike;
-use crate::failure::effects::judged::is_rough;
 use crate::format::terms;
 use crate::objective::objectives::rough_mark;
 use crate::objective::reason_lines;
-use hadr_core::phrase::{one_line, plural, truncate};
+use hadr_core::phrase::{joined, one_line, plural, truncate};
 use hadr_core::value::Share;
 use hadr_results::comparison::series::{Point, Series};
 use hadr_results::estate::{guests, objective_label};
@@ -104,7 +103,7 @@ impl<'a> Contender<'a> {
         };
         let same = unmet.iter().filter(|other| other.verdict == first.verdict);
         let names = Vec::from_iter(same.map(|objective| format!("“{}”", self.card.standing.label(objective))));
-        let quoted = names.join(" and ");
+        let quoted = joined(&names, "and");
         let text = if truncate(&quoted, if drawn.is_some() { NAME } else { 2 * NAME }) != quoted {
             format!("{verb} {}", plural(names.len(), if drawn.is_some() { "other objective" } else { "objective" }))
         } else if names.len() == 1
@@ -140,11 +139,6 @@ impl<'a> Contender<'a> {
         let objective = self.card.unmet().find(|objective| objective.name == name)?;
         let amount = terms::amount_beside(&objective.judged(&self.card.downtime)?, objective.limit);
         Some(format!("{}{amount}", rough_mark(objective)))
-    }
-
-    /// Whether the figure in its `obstacle` has a `~`.
-    pub fn has_rough_obstacle(&self) -> bool {
-        self.card.unmet().find(|objective| Some(objective.verdict) == self.verdict).is_some_and(is_rough)
     }
 
     pub fn cost(&self) -> Option<String> {
@@ -203,6 +197,11 @@ pub(super) fn with_label(report: &Report, series: &Series) -> Series {
 /// The figure of a design, with a `~` if it is rough.
 pub(super) fn marked(series: &Series, point: &Point) -> String {
     format!("{}{}", scorecards::mark(series, point), terms::point(point))
+}
+
+/// The key to the `~` of [`marked`], if some figure has one.
+pub(super) fn key_to_marks<'s>(all: impl IntoIterator<Item = &'s Series>) -> Option<String> {
+    scorecards::mark_meaning(all).map(|_| "~ marks a rough estimate".into())
 }
 
 pub(super) fn cards<'d>(designs: &'d [Contender]) -> Vec<&'d Scorecard> {

@@ -1,12 +1,12 @@
 //! What each design costs, as a stacked bar beside its verdict.
 
-use super::contender::{Contender, cards, headline, marked};
+use super::contender::{Contender, cards, headline, key_to_marks, marked};
 use super::palette::{self, AMBER, BLUE, PURPLE, SKY};
 use super::request::Chart;
 use super::rows::{Bar, Part, ROWS, Row, Rows, Unit};
 use super::slide::Label;
 use crate::designs::recommendation::unpriced;
-use crate::designs::scorecards::{self, SMALL_SAMPLE, mark_meaning};
+use crate::designs::scorecards;
 use crate::format::terms;
 use crate::objective::commit_delay;
 use hadr_core::phrase::plural;
@@ -71,13 +71,12 @@ impl Chart<'_> {
         }
         // Without verdicts, a figure says what the money buys.
         let series = if self.of.is_some() || !is_judged { self.figure_beside(all, shown)? } else { None };
-        let of_verdicts = shown.iter().any(Contender::has_rough_obstacle).then_some(SMALL_SAMPLE);
-        slide.cautions.extend(mark_meaning(&series).or(of_verdicts).map(String::from));
+        slide.cautions.extend(key_to_marks(&series));
 
         let delays = commit_delay::cells(shown.iter().map(|design| &design.card));
         let mut rows = Vec::new();
         for (position, (design, delay)) in shown.iter().zip(delays).enumerate() {
-            let mut bar = Bar::default();
+            let mut bar = Bar { has_plain_value: true, ..Bar::default() };
             for (name, part) in parts(design, is_priced) {
                 if has_estimates && slide.legend.iter().all(|(color, _)| *color != part.color) {
                     slide.legend.push((part.color, name.into()));

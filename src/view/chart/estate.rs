@@ -187,7 +187,7 @@ pub(super) fn gauge(application: &Application, is_of_loss: bool) -> Gauge {
 pub(super) fn explain_amber<'a>(applications: impl IntoIterator<Item = &'a Application>, slide: &mut Slide) {
     let states = Vec::from_iter(applications.into_iter().map(|one| one.state));
     if states.contains(&ApplicationState::Amber) {
-        slide.notes.push("amber: a miss (at risk) or a pass (unproven) on unconfirmed values".into());
+        slide.notes.push("amber results rest on unconfirmed values".into());
     }
     if states.contains(&ApplicationState::Grey) {
         slide.notes.push("not judged: at a provider, or without a target".into());

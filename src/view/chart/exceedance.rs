@@ -14,6 +14,8 @@ use hadr_results::{LIMITS, Metric, Report, Row, Scope, Verdict};
 
 /// The last row is the first with a smaller share, unless the target is missed more rarely.
 const LEAST_SHARE: f64 = 0.001;
+/// A larger share reads as all years.
+const FULL: f64 = 0.995;
 
 /// The share of years with more than some downtime.
 #[derive(Clone, Copy)]
@@ -137,5 +139,8 @@ fn chances(entry: &Entry, mark: Option<Chance>) -> Vec<Chance> {
     }
     let visible = all.iter().take_while(|chance| chance.share >= LEAST_SHARE).count();
     all.truncate(visible.max(anchor) + 1);
+    // One full bar says as much as several.
+    let full = all.iter().take_while(|chance| chance.share >= FULL && !chance.is_marked).count();
+    all.drain(..full.saturating_sub(1));
     all
 }

@@ -28,6 +28,7 @@ mod palette;
 mod paper;
 mod plot;
 mod pptx;
+mod reason;
 mod recovery;
 mod request;
 mod rows;

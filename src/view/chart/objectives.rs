@@ -4,13 +4,12 @@ use super::letters::{INK, SOFT};
 use super::limits::Limit;
 use super::names;
 use super::palette::{self, AMBER, GRAY, OCHER};
+use super::reason;
 use super::request::Chart;
 use super::rows::{Bar, Row, Rows, Unit};
 use super::slide::{BODY, Label, NOTE, Slide};
 use super::subject::open_misses;
 use crate::annual::{data_risk, year};
-use crate::designs::scorecards::SMALL_SAMPLE;
-use crate::failure::effects::judged::is_rough;
 use crate::failure::{how_often, scope};
 use crate::format::markup::Backticks;
 use crate::format::terms;
@@ -24,7 +23,7 @@ use hadr_core::value::Share;
 use hadr_results::estate::{is_list, objective_label};
 use hadr_results::figure::amount::{availability, time, times_beside};
 use hadr_results::figure::frequency;
-use hadr_results::{Held, Metric, Report, Verdict};
+use hadr_results::{ALWAYS, Held, Metric, Report, Verdict};
 use plotters::style::RGBColor;
 
 /// A bar beyond so many times its limit is broken.
@@ -81,15 +80,12 @@ impl Chart<'_> {
             let most = if objective.is_annual() { 1 } else { CAVEATS };
             for caveat in caveats.iter().take(most).map(|caveat| names::with_places(report, &for_slide(report, caveat)))
             {
-                let fits = NOTE.width(&caveat) < 0.9 * BODY.width() && uncovered.len() < CAVEATS;
+                let named = format!("{} (“{}”)", caveat.trim_end_matches('.'), objective_label(report, objective));
+                let fits = NOTE.width(&named) < 0.9 * BODY.width() && uncovered.len() < CAVEATS;
                 if objective.is_annual() || !fits {
-                    slide.notes.push(format!(
-                        "{} (“{}”)",
-                        caveat.trim_end_matches('.'),
-                        objective_label(report, objective)
-                    ));
+                    slide.notes.push(named);
                 } else if !uncovered.contains(&caveat) {
-                    slide.alert(caveat.clone(), OCHER);
+                    slide.alert(if shown.len() > 1 { named } else { caveat.clone() }, OCHER);
                     uncovered.push(caveat);
                 }
             }
@@ -111,7 +107,7 @@ impl Chart<'_> {
             row.verdict = Some(objective.verdict);
             if objective.verdict != Held::Met || self.of.is_some() {
                 row.details.extend(worst_case(report, objective).map(Label::plain));
-                let reason = reason_lines::without_keys(report, objective).into_iter();
+                let reason = reason::of(report, objective).into_iter();
                 let remark = if objective.verdict == Held::Missed {
                     reason.chain(caveats.clone()).next()
                 } else {
@@ -149,9 +145,11 @@ fn title(report: &Report, objectives: &[&Verdict]) -> String {
     let [result, limit] = amounts(report, worst);
     let name = objective_label(report, worst);
     match (same, objectives.len()) {
-        (1, _) if let Some(misses) = open_misses(report, worst) => format!("“{name}” is {state}: {misses}"),
-        (1, _) if result.is_empty() => format!("“{name}” is {state}"),
-        (1, _) => format!("“{name}” is {state}: {result}, against {limit}"),
+        (1, _) if let Some(misses) = open_misses(report, worst) => {
+            format!("The objective “{name}” is {state}: {misses}")
+        }
+        (1, _) if result.is_empty() => format!("The objective “{name}” is {state}"),
+        (1, _) => format!("The objective “{name}” is {state}: {result}, against a target of {limit}"),
         (2, 2) => format!("Both objectives are {state}"),
         (same, all) if same == all => format!("All {all} objectives are {state}"),
         (same, all) => format!("{same} of {} are {state}", plural(all, "objective")),
@@ -160,14 +158,14 @@ fn title(report: &Report, objectives: &[&Verdict]) -> String {
 
 /// How the objectives are judged, and how often the misses occur.
 fn explain(report: &Report, objectives: &[&Verdict], slide: &mut Slide) {
-    slide.cautions.extend(objectives.iter().any(|objective| is_rough(objective)).then(|| SMALL_SAMPLE.into()));
     let mut percentiles = Vec::from_iter(objectives.iter().filter_map(|one| reason_lines::judged_percentile(one)));
     percentiles.sort();
     percentiles.dedup();
     if !percentiles.is_empty() {
         slide.notes.push(format!("results after a failure are the {}", percentiles.join(" or ")));
     }
-    if objectives[0].verdict == Held::Missed {
+    let has_rate = |when: &String| when == ALWAYS || report.occurrence(when).per_year.is_some();
+    if objectives[0].verdict == Held::Missed && objectives[0].when.as_ref().is_some_and(has_rate) {
         let text = how_often::of_objectives(report, &objectives[..1]);
         slide.notes.extend(text.map(|text| format!("how often: {}", names::plain(report, &text))));
     }

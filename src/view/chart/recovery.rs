@@ -84,7 +84,7 @@ impl Chart<'_> {
         };
         slide.legend = legend();
         if entries.iter().any(|entry| entry.application.state == ApplicationState::Amber) {
-            slide.notes.push("amber rests on unconfirmed values".into());
+            slide.notes.push("amber results rest on unconfirmed values".into());
         }
         if entries.iter().any(|entry| entry.application.is_late() && !entry.is_late()) {
             slide.notes.push("mean times; verdicts are on random trials of all covered failures".into());

@@ -81,10 +81,16 @@ impl Scale {
 
     /// Logarithmic in unavailability, labeled with downtime per year and availability.
     pub fn nines(title: &str, values: &[f64]) -> Self {
-        let decades: Vec<f64> = (-17..=0).map(|power| 10_f64.powi(power)).collect();
-        Self::log(title, values, &decades, |share| match -share.log10().round() {
-            nines @ 8.0..100.0 => format!("{}\n{nines} nines", time(share * YEAR)),
-            _ => format!("{}\n{}", time(share * YEAR), availability(share)),
+        let least = values.iter().copied().fold(1.0, f64::min);
+        // Values within a factor of ten would be flat on an axis of two whole nines.
+        let is_narrow = least > 1e-6 && values.iter().all(|value| *value < 10.0 * least);
+        let steps: &[f64] = if is_narrow { &[1.0, 2.0, 5.0] } else { &[1.0] };
+        let round = (-17..=0).flat_map(|power| steps.iter().map(move |step| step * 10_f64.powi(power)));
+        Self::log(title, values, &Vec::from_iter(round.filter(|share| *share <= 1.0)), |share| {
+            match -share.log10().round() {
+                nines @ 8.0..100.0 => format!("{}\n{nines} nines", time(share * YEAR)),
+                _ => format!("{}\n{}", time(share * YEAR), availability(share)),
+            }
         })
     }
 

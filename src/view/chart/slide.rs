@@ -186,8 +186,10 @@ impl Slide {
     /// Names the first of these objectives, in the color of their verdict. Does nothing without any.
     pub fn alert_named(&mut self, lead: &str, names: &[String], held: Held) {
         let noun = if names.len() == 1 { "objective" } else { "objectives" };
+        let text = |most| format!("{lead} the {noun} {}", some_of(names, most));
         if !names.is_empty() {
-            self.alert(format!("{lead} the {noun} {}", some_of(names, 2)), palette::of_verdict(Some(held)));
+            let most = if TEXT.width(&text(2)) <= BODY.width() { 2 } else { 1 };
+            self.alert(text(most), palette::of_verdict(Some(held)));
         }
     }
 

@@ -1,7 +1,7 @@
 //! Sensitivity: one figure when each input is halved and doubled.
 
 use super::bars::{length, limit, unit};
-use super::contender::{caption, quantity, with_label};
+use super::contender::{caption, key_to_marks, quantity, with_label};
 use super::figures::{self, KeyFigure};
 use super::letters::INK;
 use super::limits::Limit;
@@ -10,7 +10,7 @@ use super::palette::{self, AMBER, BLUE, OCHER};
 use super::request::Chart;
 use super::rows::{Bar, Part, ROWS, Row, Rows, keep_first};
 use super::slide::{BODY, Label, Slide, TEXT};
-use crate::designs::scorecards::{mark, mark_meaning};
+use crate::designs::scorecards::mark;
 use crate::format::terms;
 use crate::studies::sensitivity::{Amounts, is_complement, source};
 use hadr_core::phrase::{plural, some_of};
@@ -82,7 +82,7 @@ impl Chart<'_> {
         if !others.is_empty() {
             slide.alert(format!("inputs also change the verdict of {}", some_of(others, 2)), OCHER);
         }
-        slide.cautions.extend(mark_meaning([series]).map(String::from));
+        slide.cautions.extend(key_to_marks([series]));
         assert!(shown.len() + hidden.len() <= study.inputs.len());
         let weak = study.inputs.len() - shown.len() - hidden.len();
         if weak > 0 {

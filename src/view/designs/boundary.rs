@@ -17,9 +17,10 @@ pub(crate) struct Boundary {
 }
 
 impl Boundary {
-    /// Finds the boundary of the parameter at `path`. `designs` has the value and the verdict of each design. Returns
-    /// `None` if a value is not a number, or if no single boundary divides the passes from the other designs.
-    pub fn of(path: &str, designs: &[(&str, Held)]) -> Option<Self> {
+    /// Finds the boundary of the parameter at `path`, which the text calls `name`. `designs` has the value and the
+    /// verdict of each design. Returns `None` if a value is not a number, or if no single boundary divides the passes
+    /// from the other designs.
+    pub fn of(path: &str, name: &str, designs: &[(&str, Held)]) -> Option<Self> {
         let (values, verdicts): (Vec<&str>, Vec<Held>) = designs.iter().copied().unzip();
         let numbers: Vec<f64> = values.iter().map(|value| magnitude(value)).collect::<Option<_>>()?;
         // Order the designs by value, in the direction that puts the passes first.
@@ -46,7 +47,7 @@ impl Boundary {
             let servers = plural(numbers[last] as usize, "server");
             (format!("{reach} {servers}"), format!("{reach} {}", terms::setting(path, values[last])))
         } else {
-            (format!("{reach} {}", value(last)), format!("{reach} {} ({})", value(last), terms::parameter(path)))
+            (format!("{reach} {}", value(last)), format!("{reach} {} ({name})", value(last)))
         };
         if let Some(&next) = others.first() {
             let outcome = if verdicts[next] == Held::Missed { "not" } else { "not shown to be met" };
@@ -57,11 +58,11 @@ impl Boundary {
 
     /// Finds the boundary by the verdicts of whole designs. Returns `None` if a design meets all objectives, but an
     /// overload rules it out.
-    pub fn of_designs(path: &str, values: &[&str], cards: &[&Scorecard]) -> Option<Self> {
+    pub fn of_designs(path: &str, name: &str, values: &[&str], cards: &[&Scorecard]) -> Option<Self> {
         let verdict =
             |card: &Scorecard| card.verdict().filter(|held| *held != Held::Met || !card.has_unjudged_overload());
         let designs = values.iter().zip(cards).map(|(value, card)| Some((*value, verdict(card)?)));
-        Self::of(path, &designs.collect::<Option<Vec<_>>>()?)
+        Self::of(path, name, &designs.collect::<Option<Vec<_>>>()?)
     }
 }
 
@@ -81,7 +82,7 @@ pub(crate) fn conclusion_of_tie(settings: &[&[(String, String)]], cards: &[&Scor
         let (_, value) = design.get(varied)?;
         values.push(value.as_str());
     }
-    Some(format!("All objectives are {}", Boundary::of_designs(path, &values, cards)?.text))
+    Some(format!("All objectives are {}", Boundary::of_designs(path, &terms::parameter(path), &values, cards)?.text))
 }
 
 /// Reads a value as a number, or as a duration in seconds.

@@ -29,7 +29,7 @@ const METRICS: [Metric; 6] = [
 /// The most columns of figures in a table without a limit on its width.
 const COLUMNS: usize = 14;
 /// The legend of a figure that another seed would visibly move.
-pub(crate) const SMALL_SAMPLE: &str = "~ percentile of a small sample";
+const SMALL_SAMPLE: &str = "~ percentile of a small sample";
 
 /// The amount of detail in a table.
 #[derive(Clone, Copy, PartialEq, Eq)]

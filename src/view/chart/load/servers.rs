@@ -124,11 +124,11 @@ fn limits(report: &Report, objective: &Verdict, failure: &Loss, rises: &[Rise]) 
 
 impl Rise<'_> {
     fn row(&self, report: &Report, when: &str, overloads: &[PoolOverload], slide: &mut Slide) -> Row {
-        let mut texts = Vec::from(self.texts());
-        texts.dedup();
+        let [before, after] = self.texts();
+        let value = if self.text(self.before) == after { after } else { format!("{before} → {after}") };
         let kept = self.before.min(self.after);
         let parts = vec![Part::new(0.0, kept, GRAY), Part::new(kept, self.after, BLUE)];
-        let mut bar = Bar { parts, value: texts.join(" → "), ..Bar::default() };
+        let mut bar = Bar { parts, value, ..Bar::default() };
         let is_own = |objective: &Verdict| {
             objective.metric == Metric::Utilization
                 && objective.figure.as_ref().is_some_and(|id| id.of.as_ref() == Some(&self.pool.pool))

@@ -143,7 +143,7 @@ impl Tiles<'_> {
             let peak = pool.stages.peak.pressure();
             match self.report.offered(&self.load.when, &pool.pool) {
                 Some(offered) if offered > peak.max(OVERLOAD_THRESHOLD) => {
-                    lines.push((format!("offered {}", text(offered)), letters(offered)));
+                    lines.push((format!("demand {}", text(offered)), letters(offered)));
                 }
                 _ if has_own_peak(&pool.stages) => {
                     let word = if pool.stages.peak_is_brief { "brief peak" } else { "peak" };
@@ -174,8 +174,10 @@ fn draw_cell(cell: &[&Servers], is_place_down: bool, x: Span, y: Span, paper: &m
     }
     let pitch = (x.length() + 3.0) / tiles.len() as f64;
     for (index, (servers, words)) in tiles.iter().enumerate() {
-        let words = if is_place_down && servers.is_down() { "" } else { words };
-        draw_tile(servers, words, Span::new(x.from + index as f64 * pitch, (pitch - 3.0).max(1.0)), y, paper);
+        // What has moved away was lost with its place.
+        let is_down = servers.is_down() || is_place_down && servers.after.is_none();
+        let words = if is_place_down && is_down { "" } else { words };
+        draw_tile(servers, is_down, words, Span::new(x.from + index as f64 * pitch, (pitch - 3.0).max(1.0)), y, paper);
     }
 }
 
@@ -208,8 +210,7 @@ fn words(servers: &Servers) -> String {
     }
 }
 
-fn draw_tile(servers: &Servers, words: &str, x: Span, y: Span, paper: &mut Paper) {
-    let is_down = servers.is_down();
+fn draw_tile(servers: &Servers, is_down: bool, words: &str, x: Span, y: Span, paper: &mut Paper) {
     let share = servers.after.as_ref().and_then(|after| after.utilization);
     let border = match share {
         _ if is_down => (DOWN, 1.0),

@@ -4,7 +4,7 @@ use super::strip::{Strip, row};
 use crate::chart::letters::INK;
 use crate::chart::limits::Limit;
 use crate::chart::names;
-use crate::chart::palette::{GRAY, PURPLE, SKY};
+use crate::chart::palette::{AMBER, GRAY, PURPLE, SKY, VIOLET};
 use crate::chart::request::Chart;
 use crate::chart::rows::{Row, Rows, Unit};
 use crate::chart::slide::Slide;
@@ -30,6 +30,8 @@ impl Chart<'_> {
         let course = report.courses.iter().find(|course| course.when == load.when);
         let mut slide = self.impact_slide("Outage and recovery phases over time", summary);
         slide.noun = "phase";
+        let keys = [(VIOLET, "outage"), (AMBER, "degraded service"), (SKY, "what delays the recovery")];
+        slide.legend = keys.map(|(color, name)| (color, name.into())).into();
 
         let mut rows = Strip::new(report, summary, course.map_or(&[], |course| &course.users)).rows();
         if let Some(curve) = backlog::worst_curve(report, &load.when)
@@ -47,7 +49,10 @@ impl Chart<'_> {
         for same in group_alike(waits, |a, b| a.name == b.name) {
             rows.push(row(same[0].name.into(), &Vec::from_iter(same.iter().map(|phase| [phase.from, phase.to])), SKY));
         }
-        rows.sort_by(|a, b| a.bars[0].parts[0].from.total_cmp(&b.bars[0].parts[0].from));
+        // What users notice comes before what they wait for.
+        rows.sort_by(|a, b| {
+            b.is_bold.cmp(&a.is_bold).then(a.bars[0].parts[0].from.total_cmp(&b.bars[0].parts[0].from))
+        });
         if let Some(course) = course.filter(|_| summary.failure.kind == Kind::Incident) {
             rows.splice(0..0, components(report, course));
         }

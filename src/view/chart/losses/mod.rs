@@ -55,6 +55,13 @@ impl Chart<'_> {
             && let Some(picture) = open_contract(report, only).and_then(|open| self.missed_periods(open))
         {
             return picture;
+        } else if let [only] = &report.objectives[..]
+            && only.metric == Metric::Unavailability
+            && report.comparison.is_none()
+            && report.downtime().len() == 1
+        {
+            // That chart has the same verdict, its causes and the worst failure, where this one would have a single bar.
+            return self.availability(false);
         }
         let summaries = summarize_failures(report);
         if summaries.is_empty() {
@@ -63,10 +70,11 @@ impl Chart<'_> {
             return self.losses();
         }
         let effects = Effects::new(report, &summaries);
-        let [finding, _] = title::of(report, &effects);
+        // The row of a miss already names its failure.
         if effects.rows.iter().any(|row| row.unmet().is_some()) {
-            return self.objective_bars(Some(finding));
+            return self.objective_bars(None);
         }
+        let [finding, _] = title::of(report, &effects);
         // The bar of an RTO already has the longest outage, with another statistic.
         let has_rto = report.objectives.iter().any(|objective| objective.metric == Metric::TimeToRecover);
         let is_news = !has_rto || effects.rows.iter().any(EffectRow::stands_out);
@@ -87,7 +95,11 @@ impl Chart<'_> {
         if rows.iter().any(|row| row.utilization.is_some()) {
             slide.legend = vec![(GRAY, "load before".into()), (BLUE, "added load; the black mark is 100%".into())];
         }
-        let mut notes = NOTE.lines(&names::plain(report, &effects.notes("").join(" ")), BODY.width(), 2);
+        if rows.iter().any(|row| row.mark == Some(OCHER)) {
+            slide.notes.push("amber marks a weak point".into());
+        }
+        let notes = names::with_places(report, &names::plain(report, &effects.notes("").join(" ")));
+        let mut notes = NOTE.lines(&notes, BODY.width(), 2);
         notes.retain(|line| !line.is_empty());
 
         let mut hidden: Vec<Row> = Vec::new();
@@ -146,6 +158,9 @@ fn cells(report: &Report, row: &EffectRow, unit: &str) -> Row {
     let name = match failures[..] {
         [site] if site.kind == Kind::Site && row.is_covered && row.components == 1 => {
             names::place(report, &site.of) + &site.id.mode_suffix()
+        }
+        [lost] if lost.kind == Kind::Disaster && lost.id.failed_component() == lost.of && row.components == 1 => {
+            format!("{} destroyed", names::place(report, &lost.of))
         }
         [one, other] if [one.kind, other.kind] == [Kind::Zone; 2] && row.components == 2 => {
             format!("zone {} or {}", one.of, other.of)

@@ -6,7 +6,6 @@ use crate::chart::request::Chart;
 use crate::chart::rows::{Bar, Row, Rows, Unit};
 use crate::chart::slide::Label;
 use crate::chart::{names, palette};
-use crate::designs::scorecards::SMALL_SAMPLE;
 use crate::failure::effects::judged::{self, FailureJudgment};
 use crate::failure::scope::{after, clock};
 use hadr_core::spelling::same_name;
@@ -28,11 +27,10 @@ impl Chart<'_> {
         let is_failback = entries.iter().all(|(_, judged)| after(judged.objective) == Some(Kind::Failback));
         let measure = if is_failback { "Failback time" } else { "Recovery time" };
         let mut slide = self.slide(
-            title::judgment(report, worst, &first.failure.name),
+            title::judgment(report, worst, &names::occasion(report, &first.failure.name)),
             &format!("{measure} of each failure, as its RTO counts it"),
         );
         slide.noun = "failure";
-        slide.cautions.extend(entries.iter().any(|(_, judged)| judged.is_rough()).then(|| SMALL_SAMPLE.into()));
         slide.notes.extend(longest_unjudged(report, summaries, &objectives).filter(|_| self.of.is_none()));
         slide.alert_questions(report, objectives.iter().copied());
 

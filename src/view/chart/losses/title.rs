@@ -1,5 +1,6 @@
 //! The finding of the table "If this fails": a miss, or else the longest outage and the worst other effect.
 
+use crate::chart::alerts::statistic;
 use crate::chart::names;
 use crate::failure::effects::judged::FailureJudgment;
 use crate::failure::effects::{EffectRow, Effects, omits_only_site};
@@ -16,7 +17,13 @@ pub(super) fn of(report: &Report, effects: &Effects) -> [String; 2] {
     if let Some((row, judged)) = effects.rows.iter().find_map(|row| Some((row, row.unmet()?))) {
         let mut starts = row.failures.iter().flat_map(|account| &account.starts).map(|start| &start.failure.name);
         let worst = starts.find(|name| judged.objective.when.as_ref() == Some(name));
-        return [judgment(report, judged, worst.unwrap_or(&row.failures[0].usual().failure.name)), String::new()];
+        let failure = row.failures[0].usual().failure;
+        let occasion = if judged.is_of_destruction {
+            format!("if {} is destroyed", names::place(report, &failure.of))
+        } else {
+            names::occasion(report, worst.unwrap_or(&failure.name))
+        };
+        return [judgment(report, judged, &occasion), String::new()];
     }
     let longest = highest(effects, |impact| impact.longest_outage());
     if let Some((row, seconds)) = highest(effects, impaired_for)
@@ -37,17 +44,17 @@ pub(super) fn of(report: &Report, effects: &Effects) -> [String; 2] {
     [capitalized(&outage), other_effect(effects, longest).unwrap_or_default()]
 }
 
-/// `If Lisbon fails, “back” is missed: 70 min, against 1 h`.
-pub(super) fn judgment(report: &Report, judged: &FailureJudgment, when: &str) -> String {
+/// `If Lisbon fails, “back” is missed: 70 min`.
+pub(super) fn judgment(report: &Report, judged: &FailureJudgment, occasion: &str) -> String {
     let objective = judged.objective;
     let state = match judged.verdict {
         Held::Met => "is met",
         Held::Missed => "is missed",
         Held::Undecided | Held::Untested => "may be missed",
     };
-    let figure = format!("{}{}{}", judged.figure(), judged.proviso(), clock(objective).trim_start_matches(','));
+    let figure = format!("{}{}{}", judged.figure(), clock(objective).trim_start_matches(','), statistic(judged));
     let name = figure_label(report, objective);
-    capitalized(&format!("{}, “{name}” {state}: {figure}", names::occasion(report, when)))
+    capitalized(&format!("{occasion}, “{name}” {state}: {figure}"))
 }
 
 /// The worst that the `longest` outage, with its seconds, does not tell.

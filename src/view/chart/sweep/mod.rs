@@ -3,7 +3,9 @@
 mod curves;
 mod grid;
 
-use super::contender::{Contender, ONE_DESIGN, caption, cards, headline, label, legend, per_place, shared_objective};
+use super::contender::{
+    Contender, ONE_DESIGN, caption, cards, headline, key_to_marks, label, legend, per_place, shared_objective,
+};
 use super::limits::Limit;
 use super::names;
 use super::palette::{self, OCHER};
@@ -11,7 +13,7 @@ use super::request::Chart;
 use super::slide::Slide;
 use super::subject::{OpenSla, default_rates};
 use crate::designs::boundary::Boundary;
-use crate::designs::scorecards::{mark_meaning, passes_with_overload};
+use crate::designs::scorecards::passes_with_overload;
 use crate::format::terms::{self, with_space_before_unit};
 use crate::outline::sensitivity_of;
 use hadr_core::phrase::some_of;
@@ -79,7 +81,7 @@ impl Chart<'_> {
         let mut slide = self.slide(title, about);
         slide.noun = "figure";
         slide.swept_values = None;
-        slide.cautions.extend(mark_meaning(shown).map(String::from));
+        slide.cautions.extend(key_to_marks(shown));
         if let Some(plateau) = shown.iter().find_map(|series| plateau(designs, series)) {
             slide.cautions.push(plateau);
         } else if shown.iter().any(|series| series.measure.is_estimated()) {
@@ -164,9 +166,10 @@ impl Chart<'_> {
                 } else {
                     format!("“{}” ({target}) is", objective_label(self.report, objective))
                 };
-                Boundary::of(parameter.path, &verdicts.collect::<Option<Vec<_>>>()?).map(|boundary| (lead, boundary))
+                Boundary::of(parameter.path, &parameter.name, &verdicts.collect::<Option<Vec<_>>>()?)
+                    .map(|boundary| (lead, boundary))
             }
-            _ => Boundary::of_designs(parameter.path, &parameter.values, &cards(designs))
+            _ => Boundary::of_designs(parameter.path, &parameter.name, &parameter.values, &cards(designs))
                 .map(|boundary| ("All objectives are".to_owned(), boundary)),
         };
         let is_unjudged = (first.measure.is_annual() || first.measure.counts_misses()) && first.objective().is_none();

@@ -21,7 +21,7 @@ pub(crate) struct FailureJudgment<'a> {
     /// The value that the objective judges. It can be a percentile, or a time that is counted from the decision.
     pub value: f64,
     /// Whether the verdict is on the destruction of a site, but is shown in the row of that site's outage.
-    is_of_destruction: bool,
+    pub is_of_destruction: bool,
 }
 
 impl FailureJudgment<'_> {
