@@ -176,7 +176,8 @@ fn the_recovery_chart_names_who_misses_and_counts_the_others() {
     let large =
         ESTATE.must_replace("users:", &format!("{more}users:")).must_replace("[wiki,", &format!("[{names}wiki,"));
     // After the 5 h of the others, four restores of 4 h end within the day. 28 are late, and `crm` loses data.
-    let words = ["29 of 34 applications miss their targets", "erp", "Not shown: 17 missed, 5 others"];
+    let words =
+        ["28 of 34 applications are late, and 1 more loses too much data", "erp", "Not shown: 17 missed, 5 others"];
     assert_says(&svg(&large), &words);
 }
 

@@ -105,8 +105,8 @@ fn all_slides_have_the_counts_and_colors_of_the_headline_and_both_misses_of_an_a
     let after = study_mean_times(&model.set_all(&["people.team.count=4".parse().unwrap()]).unwrap());
     let slides = [chart(&before).objectives(), chart(&before).failure(None), chart(&after).changes(&before, &[])];
     let [summary, recovery, changes] = slides.map(Svg::new);
-    for svg in [&summary, &recovery, &changes] {
-        assert_says(&svg.title(), &["2 of 5 applications miss their targets"]);
+    for (svg, verb) in [(&summary, "miss their targets"), (&recovery, "are late"), (&changes, "miss their targets")] {
+        assert_says(&svg.title(), &[&format!("2 of 5 applications {verb}")]);
         assert_omits(&svg.words(), &["prod"]);
     }
     for svg in [&recovery, &changes] {

@@ -125,7 +125,8 @@ fn a_deck_has_the_slides_of_the_charts_and_ends_with_the_assumptions() {
         |chart| chart.designs(),
     ];
     assert!(all == kinds.map(|draw| slide(report, draw)), "{:?}", titles(&deck));
-    assert_says(&last, &["Assumptions and open questions", "site MTBF"]);
+    assert_says(&last, &["Assumptions and open questions", "Time between site failures: 43 years"]);
+    assert_says(&last, &["Server repair time: 5.9 h on average"]);
     assert!(deck == chart::deck(report, None, &[]).expect("a deck"));
 }
 
@@ -156,6 +157,7 @@ fn a_list_gets_its_summary_its_recovery_and_any_changes() {
     let plain = written("report list.csv -o before.json");
     let charts = [written("chart before.json summary"), written("chart before.json recovery")].concat();
     assert!(plain[..plain.len() - 1] == charts);
+    assert_eq!(BTreeSet::from_iter(plain.iter().map(|slide| paragraphs(slide)[0])).len(), plain.len());
 
     let changed = written("report list.csv -P services.Mail.restore.duration=1h -o after.json");
     assert_says(paragraphs(&changed[2])[0], &["0 of 2", "(1 before)"]);

@@ -7,6 +7,9 @@
 use super::Design;
 use crate::expand::complete::Assumption;
 use crate::grammar::path::without_places;
+use crate::syntax::problem::{File, Problems};
+use crate::syntax::yaml;
+use hadr_core::value::Law;
 
 /// Where a file states a value, or would state it.
 pub struct Location {
@@ -162,6 +165,13 @@ impl Design {
 }
 
 impl Assumption {
+    /// Returns the mean of its value in seconds, or `None` unless that is a distribution of durations.
+    #[doc(hidden)]
+    pub fn mean_of_distribution(&self) -> Option<f64> {
+        let node = yaml::read(File::Own, &self.value, &mut Problems::default())?;
+        node.read::<Law>().ok().filter(|_| !node.entries().is_empty()).map(|law| law.mean())
+    }
+
     /// Whether the assumption is about the value at a path, or about one below it. The path of a health check covers
     /// only its times, and not `deep`.
     #[doc(hidden)]

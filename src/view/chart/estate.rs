@@ -7,6 +7,7 @@ use super::request::Chart;
 use super::slide::Slide;
 use crate::failure::alike::group_alike;
 use crate::format::table::Ink;
+use crate::format::terms::capitalized;
 use crate::objective::summary::share_of;
 use crate::topology::needs::needed_by;
 use hadr_core::phrase::{plural, some_of};
@@ -82,16 +83,8 @@ impl Chart<'_> {
             }
             0 => count_of(counts.passing, all, ["is shown to meet its targets", "are shown to meet their targets"]),
         };
-        let misses = all.iter().filter(|one| one.counts_as_late() || one.counts_as_losing());
-        let by_site = group_alike(misses.filter_map(|one| one.site.as_ref()), |a, b| a == b);
-        // The title names one of several sites only if its loss decides all misses.
-        let sites = if let [same] = &by_site[..] { std::slice::from_ref(same[0]) } else { &headline.sites[..] };
-        let title = match sites {
-            [only] => format!("If {} is destroyed, {count}", names::place(self.report, only)),
-            _ if headline.occasion.is_empty() => count,
-            _ => format!("{}, {count}", headline.occasion),
-        };
-        let mut slide = self.slide(title, about);
+        let mut slide = self.slide(self.estate_title(headline, all, &count), about);
+        let by_site = misses_by_site(all);
         if by_site.len() > 1 {
             let counts = by_site.iter().map(|same| format!("{} with the loss of {}", same.len(), same[0]));
             slide.subtitle.push(some_of(counts, 2));
@@ -99,6 +92,36 @@ impl Chart<'_> {
         slide.noun = "application";
         alert_others(headline, &mut slide);
         slide
+    }
+
+    /// A finding on the applications, after the occasion of the headline.
+    pub(super) fn estate_title(&self, headline: &Headline, all: &[Application], finding: &str) -> String {
+        let by_site = misses_by_site(all);
+        // The title names one of several sites only if its loss decides all misses.
+        let sites = if let [same] = &by_site[..] { std::slice::from_ref(same[0]) } else { &headline.sites[..] };
+        match sites {
+            [only] => format!("If {} is destroyed, {finding}", names::place(self.report, only)),
+            _ if headline.occasion.is_empty() => capitalized(finding),
+            _ => format!("{}, {finding}", headline.occasion),
+        }
+    }
+}
+
+/// The site whose loss decides each certain miss, in groups of the same site.
+fn misses_by_site(all: &[Application]) -> Vec<Vec<&String>> {
+    let misses = all.iter().filter(|one| one.counts_as_late() || one.counts_as_losing());
+    group_alike(misses.filter_map(|one| one.site.as_ref()), |a, b| a == b)
+}
+
+/// `4 of 20 applications are late, and 2 more lose too much data`. None without a certain miss.
+pub(super) fn lateness(Counts { late, .. }: Counts, all: &[Application]) -> Option<String> {
+    const LOSE: [&str; 2] = ["loses too much data", "lose too much data"];
+    let text = count_of(late, all, ["is late", "are late"]);
+    match (late, certain_misses(all) - late) {
+        (0, 0) => None,
+        (0, losing) => Some(count_of(losing, all, LOSE)),
+        (_, 0) => Some(text),
+        (_, losing) => Some(format!("{text}, and {losing} more {}", LOSE[usize::from(losing > 1)])),
     }
 }
 

@@ -75,6 +75,14 @@ impl Chart<'_> {
         let is_only = disasters.all(|other| report.usual_name(&other.when) == report.usual_name(&schedule.when));
         let mut slide = if is_estate(report) && self.of.is_none() && (when.is_none() || is_only) {
             let mut slide = self.estate_slide(&headline, &applications, about);
+            // In a deck, this slide follows the summary, whose title counts all misses together.
+            let of_times = (is_only || is_by_site).then(|| tally(report, &entries));
+            if let Some(finding) = estate::lateness(headline.counts, &applications).or(of_times) {
+                slide.set_title(self.estate_title(&headline, &applications, &finding));
+                slide
+                    .subtitle
+                    .extend((headline.counts.at_risk > 0).then(|| format!("{} at risk", headline.counts.at_risk)));
+            }
             if !is_only && headline.sites.is_empty() {
                 slide.subtitle.push(occasion);
             }
@@ -267,7 +275,10 @@ impl Entry<'_> {
             let start = start.map_or_default(|from| format!(" from {}", hours(from)));
             // A red bar that passes its mark needs no verb.
             let verb = if self.is_late() && application.counts_as_late() { "target" } else { estate::verb(rto) };
-            verdicts.push(format!("{verb} {}{start}{elsewhere}", hours(limit)));
+            // All these words take the color of the application, which is no color for a target that it meets.
+            if application.is_late() || rto.verdict == Held::Untested || !application.loses_too_much() {
+                verdicts.push(format!("{verb} {}{start}{elsewhere}", hours(limit)));
+            }
         }
         verdicts.extend(application.rpo.as_ref().filter(|_| application.loses_too_much()).map(estate::loss));
         if application.has_failed_test() {

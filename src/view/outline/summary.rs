@@ -233,7 +233,7 @@ fn rank(report: &Report, assumption: &Assumption) -> Option<AssumptionRank> {
 
 /// Returns the most important defaults: those that decide a result, then the response times of people who act, and then
 /// the rates of what can fail.
-fn key_assumptions(report: &Report) -> Vec<&Assumption> {
+pub(crate) fn key_assumptions(report: &Report) -> Vec<&Assumption> {
     let mut ranked = Vec::from_iter(report.assumed.iter().filter(|assumption| rank(report, assumption).is_some()));
     if estate::is_estate(report) {
         // An assumption that one of the estate's questions asks about is not repeated here.
@@ -246,7 +246,7 @@ fn key_assumptions(report: &Report) -> Vec<&Assumption> {
 }
 
 /// Words the most important defaults.
-pub(crate) fn key_settings(report: &Report) -> Vec<Setting> {
+fn key_settings(report: &Report) -> Vec<Setting> {
     let mut settings = Vec::new();
     for assumption in key_assumptions(report) {
         let origin = if assumption.assumed { "assumed" } else { "default" };

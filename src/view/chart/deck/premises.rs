@@ -5,19 +5,21 @@ use crate::annual::sampling;
 use crate::chart::names;
 use crate::chart::pptx::Section;
 use crate::failure::alike::group_alike;
-use crate::format::block::Setting;
+use crate::format::basis::assumed_times;
 use crate::format::markup::Backticks;
-use crate::format::terms;
+use crate::format::terms::{self, capitalized};
 use crate::objective::questions::folded;
 use crate::objective::selection::RemarkSelection;
 use crate::objective::summary::Summary;
 use crate::outline::sensitivity_of;
-use crate::outline::summary::{key_settings, scope};
+use crate::outline::summary::{key_assumptions, scope};
 use crate::summary::title::reliability_warnings;
 use hadr_core::lists::distinct;
 use hadr_core::phrase::{plural, some_of};
+use hadr_core::value::Span;
 use hadr_results::estate::{is_estate, objective_label, requirements, shared_guesses, unread};
-use hadr_results::{Held, Report};
+use hadr_results::figure::amount::time;
+use hadr_results::{Assumption, Held, Report};
 
 pub(super) const TITLE: &str = "Assumptions and open questions";
 
@@ -30,7 +32,6 @@ pub(super) fn sections(report: &Report) -> Vec<Section> {
     let summary = Summary::with(report, RemarkSelection::Slide);
     let backticks = Backticks::of(report);
     let section = |heading, texts: Vec<String>| {
-        let sentence = |text: &String| if text.ends_with(['.', '?']) { text.clone() } else { format!("{text}.") };
         let mut items = distinct(texts.iter().map(|text| names::plain(report, &backticks.to_quotes(&sentence(text)))));
         if items.len() > ITEMS {
             let hidden = items.split_off(ITEMS - 1).len();
@@ -45,12 +46,16 @@ pub(super) fn sections(report: &Report) -> Vec<Section> {
     ]
 }
 
+fn sentence(text: &str) -> String {
+    if text.ends_with(['.', '?']) { text.into() } else { format!("{text}.") }
+}
+
 fn open_questions(report: &Report, summary: &Summary) -> Vec<String> {
     let mut texts = Vec::new();
     if let Some(estate) = &summary.estate {
         for question in estate.questions.iter().filter(|question| !question.is_folded) {
             let guess = if question.answer.is_empty() { "" } else { " Assumed: " };
-            texts.push(format!("{}{guess}{}", question.text, question.answer));
+            texts.push(format!("{}{guess}{}", sentence(&question.text), question.answer));
         }
         texts.extend(folded(&estate.questions).map(|count| format!("Questions in the full report: {count}")));
     }
@@ -73,15 +78,28 @@ fn assumptions(report: &Report, summary: &Summary) -> Vec<String> {
     let mut texts = Vec::from_iter(terms::overrides(report));
     texts.extend(requirements(report));
     texts.extend(conditions(report).into_iter().filter(|one| !one.is_open).map(|one| one.text));
-    texts.extend(summary.estate.as_ref().and_then(|estate| shared_guesses(&estate.questions)));
-    texts.extend(summary.not_from_file(report).into_iter().map(|[text, _]| format!("Defaults: {text}")));
+    // The other guesses are among the open questions.
+    let questions = summary.estate.iter().flat_map(|estate| &estate.questions);
+    texts.extend(shared_guesses(&Vec::from_iter(questions.filter(|question| question.is_folded).cloned())));
+    let objectives = Vec::from_iter(&report.objectives);
+    texts.extend(assumed_times(report, &objectives).into_iter().map(|[text, _]| capitalized(&text)));
+    texts.extend(key_assumptions(report).into_iter().map(|assumption| default(report, assumption)));
     if !report.assumed.is_empty() {
-        let count = format!("The scenario uses {}", plural(report.assumed.len(), "default"));
-        let settings = key_settings(report).into_iter().map(|Setting { name, value, .. }| format!("{name} {value}"));
-        let examples = Vec::from_iter(settings).join("; ");
-        texts.push(if examples.is_empty() { count } else { format!("{count}, above all: {examples}") });
+        texts.push(format!("In all, the model uses {}", plural(report.assumed.len(), "default value")));
     }
     texts
+}
+
+/// `Server repair time: 5.9 h on average (default)`.
+fn default(report: &Report, assumption: &Assumption) -> String {
+    let value = match (assumption.mean_of_distribution(), assumption.value.parse::<Span>()) {
+        (Some(mean), _) => format!("{} on average", time(mean)),
+        (None, Ok(Span(seconds))) => time(seconds),
+        _ if assumption.value == "null" => "not set".into(),
+        _ => assumption.value.replace(['{', '}'], ""),
+    };
+    let origin = if assumption.assumed { "assumed" } else { "default" };
+    capitalized(&format!("{}: {value} ({origin})", report.titled(&names::parameter(&assumption.path))))
 }
 
 fn limits(report: &Report, summary: &Summary) -> Vec<String> {

@@ -7,14 +7,14 @@ use hadr_core::phrase::one_line;
 use quick_xml::escape::escape;
 
 /// The style of an item in `parts/master.xml`. The embedded font is wider than that of the theme, hence the smaller size.
-const ITEM: Letters = Letters { size: 17.0, bold: false, color: INK };
+const ITEM: Letters = Letters { size: 19.5, bold: false, color: INK };
 /// In pixels, as in the master: the width of an item, the height of the content and of a line, the space before an item,
 /// and the height of a heading with its space.
 const WIDTH: f64 = 1170.0;
 const HEIGHT: f64 = 600.0;
-const LINE: f64 = 22.4;
+const LINE: f64 = 25.6;
 const SPACE: f64 = 5.4;
-const HEADING: f64 = 42.0;
+const HEADING: f64 = 45.0;
 
 /// A heading with its items. A section without items is left out.
 pub(in crate::chart) struct Section {
@@ -24,7 +24,7 @@ pub(in crate::chart) struct Section {
 
 /// Lays the sections out on as many slides as they need, which is at least one.
 pub(in crate::chart) fn lists(title: &str, sections: &[Section]) -> Vec<SlidePart> {
-    let mut slides = Vec::new();
+    let mut contents = Vec::new();
     let mut paragraphs = String::new();
     let mut used = 0.0;
     for Section { heading, items } in sections {
@@ -33,7 +33,7 @@ pub(in crate::chart) fn lists(title: &str, sections: &[Section]) -> Vec<SlidePar
             let height = SPACE + LINE * (ITEM.width(&item) / WIDTH).ceil();
             let heading_height = if has_heading { 0.0 } else { HEADING };
             if used > 0.0 && used + heading_height + height > HEIGHT {
-                slides.push(slide(title, &std::mem::take(&mut paragraphs)));
+                contents.push(std::mem::take(&mut paragraphs));
                 used = 0.0;
                 has_heading = false;
             }
@@ -46,8 +46,10 @@ pub(in crate::chart) fn lists(title: &str, sections: &[Section]) -> Vec<SlidePar
             used += height;
         }
     }
-    slides.push(slide(title, if paragraphs.is_empty() { "<a:p/>" } else { &paragraphs }));
-    slides
+    contents.push(if paragraphs.is_empty() { "<a:p/>".into() } else { paragraphs });
+    let continued = format!("{title} (continued)");
+    let titles = std::iter::once(title).chain(std::iter::repeat(&*continued));
+    titles.zip(&contents).map(|(title, paragraphs)| slide(title, paragraphs)).collect()
 }
 
 fn paragraph(level: usize, text: &str) -> String {

@@ -41,6 +41,9 @@ impl<'a> Chart<'a> {
         };
         let headline = Headline::among(report, &objectives, &all);
         let mut slide = self.estate_slide(&headline, &all, &about);
+        if first > 0 {
+            slide.set_title(format!("{} (continued)", slide.title));
+        }
         slide.subtitle.extend(estate::kinds_of_miss(headline.counts, &all));
         slide.notes.extend(headline.loss_sentence());
         estate::explain_amber(&all, &mut slide);

@@ -33,14 +33,14 @@
 <p:bodyStyle>
   <a:lvl1pPr marL="0" indent="0" algn="l">
     <a:spcBef><a:spcPts val="1200"/></a:spcBef><a:buNone/>
-    <a:defRPr sz="1600" b="1">
+    <a:defRPr sz="1800" b="1">
       <a:solidFill><a:schemeClr val="tx1"/></a:solidFill>
       <a:latin typeface="+mn-lt"/><a:ea typeface="+mn-ea"/><a:cs typeface="+mn-cs"/>
     </a:defRPr>
   </a:lvl1pPr>
   <a:lvl2pPr marL="285750" indent="-285750" algn="l">
     <a:spcBef><a:spcPts val="400"/></a:spcBef><a:buSzPct val="100000"/><a:buFont typeface="Arial"/><a:buChar char="•"/>
-    <a:defRPr sz="1400" b="0">
+    <a:defRPr sz="1600" b="0">
       <a:solidFill><a:schemeClr val="tx1"/></a:solidFill>
       <a:latin typeface="+mn-lt"/><a:ea typeface="+mn-ea"/><a:cs typeface="+mn-cs"/>
     </a:defRPr>
