@@ -159,6 +159,7 @@ impl<'t> ExpandedDesign<'t> {
             lines,
             has_file: true,
             yaml: None,
+            settings: Vec::new(),
             products,
             former_values,
             takers: self.takers,

@@ -50,6 +50,8 @@ pub struct Design {
     pub(crate) has_file: bool,
     /// The text of that file, if it is YAML.
     pub(crate) yaml: Option<Arc<str>>,
+    /// The settings that override that text. A variant has only those that take precedence over its own values.
+    pub(crate) settings: Vec<setting::Setting>,
     /// The name of the product profile that an object is `like`, by the path of the object.
     products: HashMap<String, String>,
     /// The value that a guess has replaced (its `was`), by the path of the guess.
@@ -254,6 +256,26 @@ impl Design {
                 scenario.derived.covers_only_site = true;
             }
         }
+    }
+
+    /// Returns a path as `-P` takes it. Each key with `=` is put in double quotes, since the first bare `=` ends the
+    /// path of a setting.
+    #[doc(hidden)]
+    pub fn quoted_path(&self, path: &str) -> String {
+        if !path.contains('=') || path.contains('"') {
+            return path.into();
+        }
+        let mut keys = Vec::new();
+        let mut start = 0;
+        while start < path.len() {
+            // A name may contain dots, so a key extends until the path so far is one that the file has.
+            let ends = || path[start..].match_indices('.').map(|(dot, _)| start + dot).chain([path.len()]);
+            let end = ends().find(|&end| self.states(&path[..end])).or(ends().next()).unwrap_or(path.len());
+            let key = &path[start..end];
+            keys.push(if key.contains('=') { format!("\"{key}\"") } else { key.into() });
+            start = end + 1;
+        }
+        keys.join(".")
     }
 
     /// Returns the line of a path such as `services.web.instances`, or of its nearest ancestor that the file states.

@@ -70,6 +70,25 @@ impl Setting {
         reduced
     }
 
+    /// Returns a setting for each value within this one that is no object. Together they have the same effect, since an
+    /// object is merged into the design.
+    pub(crate) fn leaves(&self) -> Vec<Self> {
+        let value = yaml::read(File::Own, &self.value, &mut Problems::default());
+        let Some(object) = value.as_ref().filter(|value| !value.entries().is_empty()) else {
+            return vec![self.clone()];
+        };
+        let mut leaves = Vec::new();
+        for Entry { name, value, .. } in object.entries() {
+            leaves.extend(Self { path: format!("{}.\"{name}\"", self.path), value: source_text(value) }.leaves());
+        }
+        leaves
+    }
+
+    /// Whether the path leads into a variant.
+    pub(crate) fn names_variant(&self) -> bool {
+        self.path.starts_with("what_if.")
+    }
+
     /// Returns the same setting, with its names spelled as in the file.
     pub(crate) fn respelled(&self, file: &Node<'_>) -> Self {
         let respelled = |typed: &str| {

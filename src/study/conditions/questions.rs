@@ -78,8 +78,11 @@ fn apply(number: usize, mut conditions: Vec<Remark>, report: &mut Report, design
 
 /// Returns a question of an objective as a condition, with its line and its answers.
 pub(super) fn finished(question: OpenQuestion, objective: &str, design: &Design, lines: &mut Lines) -> Remark {
-    let line = design.line(&question.facts.key);
     let answers = answers(&question, objective, design, lines);
+    // The answer of a variant belongs under `what_if`, wherever the baseline has the key.
+    let paste = answers.first().and_then(|answer| answer.paste.as_ref());
+    let in_variant = paste.and_then(|line| design.line_in_variant(&line.within));
+    let line = in_variant.or_else(|| design.line(&question.facts.key));
     question.into_remark(line, answers)
 }
 
@@ -148,7 +151,7 @@ fn answers(question: &OpenQuestion, objective: &str, design: &Design, lines: &mu
             setting.path = format!("objectives.{}.{key}", objective_entry(objective));
         }
         let paste = lines.entry(setting.to_string()).or_insert_with(|| design.line_for(&setting)).clone();
-        answers.push(Answer { path: setting.path, value: setting.value, paste });
+        answers.push(Answer { path: design.quoted_path(&setting.path), value: setting.value, paste });
     }
     answers
 }

@@ -118,6 +118,16 @@ pub fn explained_fixes(Explanation { report, objectives, estate_fixes, .. }: &Ex
     fixes.into()
 }
 
+/// Returns the path at which to settle a condition: its key, or for a variant the object under `what_if` that takes
+/// the answer.
+fn path_to_edit(condition: &Remark) -> &str {
+    let pasted = condition.answers.first().and_then(|answer| answer.paste.as_ref());
+    match pasted {
+        Some(line) if line.is_in_variant() => &line.within,
+        _ => &condition.key,
+    }
+}
+
 /// Writes verdicts as JSON, and collects the paths of the keys that they name.
 struct VerdictWriter<'a> {
     report: &'a Report,
@@ -167,7 +177,7 @@ impl VerdictWriter<'_> {
             } else {
                 "The stated values alone exceed the limit, but the result includes what is guessed here:".into()
             };
-            let paths: Vec<String> = group.iter().map(|condition| condition.key.clone()).collect();
+            let paths: Vec<String> = group.iter().map(|condition| path_to_edit(condition).into()).collect();
             let mut values = Vec::new();
             for condition in group {
                 values.extend(condition.read::<Guessed>().map(|guess| guess.value));

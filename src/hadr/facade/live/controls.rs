@@ -60,7 +60,7 @@ pub(super) fn all(model: &Model) -> Value {
             // A value that is in several groups gets its control in the first.
             let is_new = seen.insert(current.path.clone());
             if is_new {
-                let path = quoted_path(&current.path, design);
+                let path = design.quoted_path(&current.path);
                 let label = terms::parameter(&current.path);
                 let is_premise = KeyPath::within(&current.path, &design.scenario).is_under_trait(Trait::Premise);
                 let value = current.value;
@@ -80,24 +80,6 @@ pub(super) fn all(model: &Model) -> Value {
         }
     }
     controls.into()
-}
-
-/// Puts each key with `=` in double quotes, since the first bare `=` ends the path of a setting.
-fn quoted_path(path: &str, design: &Design) -> String {
-    if !path.contains('=') || path.contains('"') {
-        return path.into();
-    }
-    let mut keys = Vec::new();
-    let mut start = 0;
-    while start < path.len() {
-        // A name may contain dots, so a key extends until the path so far is one that the file has.
-        let ends = || path[start..].match_indices('.').map(|(dot, _)| start + dot).chain([path.len()]);
-        let end = ends().find(|&end| design.states(&path[..end])).or(ends().next()).unwrap_or(path.len());
-        let key = &path[start..end];
-        keys.push(if key.contains('=') { format!("\"{key}\"") } else { key.into() });
-        start = end + 1;
-    }
-    keys.join(".")
 }
 
 /// Returns a control for each number of instances, the largest first.

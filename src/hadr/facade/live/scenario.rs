@@ -50,7 +50,8 @@ impl Live {
         let design = self.model.design();
         // An entry that only the defaults have, such as `assume`, is placed at the start of the file.
         let of_entry = |path: &str| design.line(path).filter(|line| *line > 1);
-        paths.iter().filter_map(|path| Some((path, design.locate(path).line.or_else(|| of_entry(path))?))).collect()
+        let line = |path: &str| design.line_in_variant(path).or(design.locate(path).line).or_else(|| of_entry(path));
+        paths.iter().filter_map(|path| Some((path, line(path)?))).collect()
     }
 
     /// Returns the name of each service with the line of its entry. The page reads each pair as an array.
