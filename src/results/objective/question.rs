@@ -9,6 +9,8 @@ use super::answer::{self, Answer};
 use super::excluded::Excluded;
 use super::otherwise::Otherwise;
 use super::remark::{Effect, Remark};
+use super::reply::Reply;
+use super::verdict::Held;
 use hadr_core::phrase::one_line;
 use hadr_scenario::model::Accepted;
 use serde::{Deserialize, Serialize};
@@ -23,7 +25,8 @@ pub(super) const IS_DEFAULT: &str = "is_default";
 /// Something that the scenario leaves open, and under whose other reading a pass would be a miss.
 ///
 /// The text of a question has four parts: [`Self::statement`], then [`Self::before_figure`] and the figure, then how to
-/// write one of [`Self::values`], and last [`Self::advice`].
+/// write one of [`Self::values`], and last [`Self::advice`]. Reports show it as a table instead, from the words that
+/// [`Self::asking`] adds.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct OpenQuestion {
     /// The kind, subjects, key, figure and data of the remark that the question becomes.
@@ -56,6 +59,14 @@ impl OpenQuestion {
         Self { facts, ..Self::default() }
     }
 
+    /// Adds the question as it is put to the author, and its replies. The values of those become [`Self::values`].
+    pub fn asking(mut self, question: impl AsRef<str>, replies: impl IntoIterator<Item = Reply>) -> Self {
+        self.facts.question = Some(one_line(question.as_ref()));
+        self.facts.replies = Vec::from_iter(replies);
+        self.values.extend(self.facts.replies.iter().filter_map(|reply| reply.value.clone()));
+        self
+    }
+
     /// Adds a member to the data of the remark.
     pub fn with(self, name: &str, value: impl Serialize) -> Self {
         Self { facts: self.facts.with(name, value), ..self }
@@ -67,7 +78,17 @@ impl OpenQuestion {
     }
 
     /// Completes the sentence, and returns the question as a condition of its verdict.
-    pub fn into_remark(self, line: Option<usize>, answers: Vec<Answer>) -> Remark {
+    pub fn into_remark(mut self, line: Option<usize>, answers: Vec<Answer>) -> Remark {
+        for reply in &mut self.facts.replies {
+            // Without values, the only answer is `accepts`, which confirms what was simulated.
+            if reply.is_assumed && self.values.is_empty() {
+                reply.value = answers.first().map(|accepts| accepts.value.clone());
+            }
+            // A miss is known only from its figure.
+            if !reply.is_assumed && reply.verdict == Some(Held::Missed) && self.facts.otherwise.is_none() {
+                *reply = Reply { verdict: None, ..reply.clone() };
+            }
+        }
         let mut figure = String::new();
         if let (Some(before), Some(otherwise)) = (&self.before_figure, &self.facts.otherwise) {
             figure = format!("{before}{}", otherwise.clause());

@@ -7,6 +7,7 @@
 
 use super::answer::Answer;
 use super::otherwise::Otherwise;
+use super::reply::Reply;
 use crate::readable::known;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -31,6 +32,13 @@ pub struct Remark {
     /// An open question in a few words: `who recovers db`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub topic: Option<String>,
+    /// An open question as it is put to the author of the scenario: `Is the standby db running?` Results saved before
+    /// 0.13 have none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub question: Option<String>,
+    /// The replies to that question.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub replies: Vec<Reply>,
     /// The services or features that the remark is about, the worst first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub subjects: Vec<String>,

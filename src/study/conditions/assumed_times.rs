@@ -14,6 +14,7 @@ use hadr_results::figure::parameter::parameter;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
 use hadr_results::objective::reason::{Arithmetic, TermKind};
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::{Replication, Service};
 use hadr_scenario::query::promotion::inherited_lag;
 use hadr_scenario::{Assumption, DefaultReaction, KeyPath};
@@ -251,20 +252,24 @@ fn question(assumption: &Assumption, otherwise: Otherwise, evidence: &Evidence) 
         is_default: true,
         ..OpenQuestion::new(ASSUMED_TIME, Vec::new(), path.clone(), Some(otherwise)).with("value", value)
     };
+    let twice = Reply::otherwise("twice that").advise("state the real time");
     if evidence.design.states(path) {
-        OpenQuestion {
+        let question = OpenQuestion {
             statement: format!("{name} is only a guess"),
             detailed_statement: Some(format!("`{path}` is only a guess")),
             advice: "; once it is confirmed, remove it from `guessed`".into(),
             ..question
-        }
+        };
+        let replies = [Reply::assumed("yes").advise("remove it from `guessed`"), twice];
+        question.asking(format!("Is the guess of {value} for `{path}` right?"), replies)
     } else {
-        OpenQuestion {
+        let question = OpenQuestion {
             statement: format!("{name} is assumed to be {value}"),
             detailed_statement: Some(format!("`{path}` is assumed to be {value}")),
-            values: vec![value.clone()],
             advice: ", or else state the real time".into(),
             ..question
-        }
+        };
+        let replies = [Reply::assumed("yes").value(value), twice];
+        question.asking(format!("Is the default of {value} for `{path}` right?"), replies)
     }
 }

@@ -10,6 +10,7 @@ use crate::search::refine::exceeds;
 use hadr_results::figure::amount::time;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::reply::Reply;
 use hadr_sim::LinkUse;
 use hadr_sim::system::Service;
 
@@ -39,22 +40,29 @@ fn examine(passes: &mut [Pass], inputs: &ChallengeInputs) {
         for pass in passes.iter_mut() {
             let delayed = DelayedBackup { service: partial.service, name: backup, delay: partial.full_copy };
             let Some(otherwise) = delayed.worst_miss(pass.objective, evidence) else { continue };
-            let mut values = vec!["0 s".to_owned()];
+            let mut full_copy = Reply::otherwise("a full copy").advise("state the real time");
             let mut before_figure = format!("; if it is a full copy, for which {link} has no room, ");
             if partial.full_copy.is_finite() {
-                values.insert(0, time(partial.full_copy));
-                before_figure = format!("; if it is a full copy, which takes {} over {link}, ", values[0]);
+                let duration = time(partial.full_copy);
+                before_figure = format!("; if it is a full copy, which takes {duration} over {link}, ");
+                full_copy = Reply::otherwise("a full copy").value(duration);
             }
             let question = OpenQuestion {
                 topic: format!("how long {backup} of {name} takes"),
                 statement: format!("{backup} of {name} is assumed to take no time"),
                 before_figure: Some(before_figure),
-                values,
                 advice: ", or else state the real time".into(),
                 is_default: true,
                 ..OpenQuestion::new("backup_duration", vec![name.clone()], key.clone(), Some(otherwise))
             };
-            pass.ask(question.with("backup", backup).with("link", link).with("full_copy", partial.full_copy));
+            let replies = [full_copy, Reply::assumed("no time").value("0 s")];
+            pass.ask(
+                question
+                    .asking(format!("How long does {backup} of {name} take?"), replies)
+                    .with("backup", backup)
+                    .with("link", link)
+                    .with("full_copy", partial.full_copy),
+            );
         }
     }
 }

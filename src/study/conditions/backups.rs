@@ -11,6 +11,7 @@ use hadr_record::TrialRecord;
 use hadr_record::dependencies::Dependencies;
 use hadr_results::figure::amount::time;
 use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::Accepted;
 use hadr_sim::Exposure;
 use hadr_sim::system::{Component, Service, System};
@@ -62,13 +63,20 @@ fn intact_site(objective: &CompiledObjective, exposure: &Exposure, evidence: &Ev
     let (site, subject) = (destruction.destroyed, destruction.subject);
     let otherwise = objective.value_under_other_assumption(destruction.loss, None);
     let result = otherwise.clause();
-    Some(OpenQuestion {
+    let asked = format!("Must the data of {subject} survive the destruction of {site}?");
+    let question = OpenQuestion {
         topic: TOPIC.into(),
         statement: format!("the disks of {site} are assumed to come back; if it is destroyed, {result} ({subject})"),
         accepted_as: Some(Accepted::UntestedBackups),
         advice: ADVICE.into(),
         ..OpenQuestion::new("intact_site", vec![subject], objective.key("accepts"), Some(otherwise)).with("site", site)
-    })
+    };
+    Some(question.asking(asked, replies()))
+}
+
+/// Returns the replies to the question whether disasters count.
+fn replies() -> [Reply; 2] {
+    [Reply::assumed("no"), Reply::otherwise("yes").advise("add `after: disaster`")]
 }
 
 /// Returns the shortest interval between the backups of a service, in seconds. It is infinite if there are no backups.
@@ -101,7 +109,8 @@ fn untested_backups(objective: &CompiledObjective, exposure: &Exposure, evidence
         destruction.loss,
         Some(format!("{subject}, if {} is destroyed", destruction.destroyed)),
     );
-    Some(OpenQuestion {
+    let asked = format!("Must the data of {subject} survive a disaster, which only its backups cover?");
+    let question = OpenQuestion {
         topic: TOPIC.into(),
         statement: format!("no covered failure can lose data of {subject}, whose backups are {} apart", time(interval)),
         before_figure: Some(", but in a disaster ".into()),
@@ -109,7 +118,8 @@ fn untested_backups(objective: &CompiledObjective, exposure: &Exposure, evidence
         advice: ADVICE.into(),
         ..OpenQuestion::new("untested_backups", vec![subject], objective.key("accepts"), Some(otherwise))
             .with("interval", interval)
-    })
+    };
+    Some(question.asking(asked, replies()))
 }
 
 /// Returns whether a failure loses or damages data of a service, or has a replica take over.

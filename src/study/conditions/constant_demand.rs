@@ -8,6 +8,7 @@ use super::evidence::Evidence;
 use super::stricter::{Miss, Stricter};
 use hadr_core::phrase::some_of;
 use hadr_results::objective::question::{NAMED, OpenQuestion};
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::Only;
 use hadr_scenario::query::find::resolve_name;
 use hadr_scenario::without_place;
@@ -35,16 +36,19 @@ fn propose(evidence: &Evidence) -> Stricter {
 }
 
 fn ask(miss: Miss, _: &Evidence) -> OpenQuestion {
-    OpenQuestion {
+    let asked = format!("Do users sign in while {} is down?", some_of(&miss.names, NAMED));
+    let question = OpenQuestion {
         topic: "when users sign in".into(),
         statement: format!(
             "demand is constant, so hardly anyone signs in while {} is down",
             some_of(&miss.names, NAMED)
         ),
         before_figure: Some("; for those who do, ".into()),
-        values: vec!["{base: 100%}".into()],
         advice: ", or else the real profile".into(),
         is_default: true,
         ..miss.question("constant_demand")
-    }
+    };
+    let replies =
+        [Reply::assumed("hardly any").value("{base: 100%}"), Reply::otherwise("yes").advise("state their `demand`")];
+    question.asking(asked, replies)
 }

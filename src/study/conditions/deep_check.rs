@@ -7,6 +7,7 @@ use super::counterfactual::{self, ChangedFailure, Consequences};
 use hadr_core::phrase::some_of;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::{NAMED, NAMED_IN_TOPIC, OpenQuestion};
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::query::check_depth::CheckDepths;
 use hadr_scenario::{Scenario, without_place};
 use std::collections::BTreeMap;
@@ -69,15 +70,17 @@ fn with_shallow(entries: &[&str], assumed: &[&String], scenario: &Scenario) -> S
 }
 
 fn question(services: Vec<String>, key: String, otherwise: Otherwise) -> OpenQuestion {
-    OpenQuestion {
+    let asked = format!("Does the health check of {} test its dependencies?", some_of(&services, NAMED));
+    let question = OpenQuestion {
         topic: format!("whether the health check of {} is deep", some_of(&services, NAMED_IN_TOPIC)),
         statement: format!(
             "the health check of {} is assumed to fail with its dependencies",
             some_of(&services, NAMED)
         ),
         before_figure: Some("; if it does not, ".into()),
-        values: vec!["true".into(), "false".into()],
         is_default: true,
         ..OpenQuestion::new("deep_check", services, key, Some(otherwise))
-    }
+    };
+    let replies = [Reply::assumed("yes").value("true"), Reply::otherwise("no").value("false")];
+    question.asking(asked, replies)
 }

@@ -9,6 +9,7 @@ use crate::objective::names_applications;
 use crate::search::refine::exceeds;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::reply::Reply;
 use hadr_sim::system::{Component, Service, System};
 
 /// The servers may all be in one place.
@@ -39,14 +40,17 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
         };
         let figure = objective.value_under_other_assumption(case.disruption.lasts, Some(case.disruption.label()));
         let otherwise = Otherwise { is_typical: true, ..figure };
-        pass.ask(OpenQuestion {
+        let confirmed = Reply::assumed("yes").advise(format!("remove `{key}` from `guessed`"));
+        let question = OpenQuestion {
             topic: format!("where {name} runs"),
             statement: format!("the servers of {name} are guessed to be in several places"),
             before_figure: Some("; if all are in one, ".into()),
             advice: format!("; once `{key}` is confirmed, remove it from `guessed`"),
             is_default: true,
             ..OpenQuestion::new("guessed_places", vec![name.clone()], key, Some(otherwise))
-        });
+        };
+        let replies = [confirmed, Reply::otherwise("no").advise("state their place")];
+        pass.ask(question.asking(format!("Are the servers of {name} really in several places?"), replies));
         return;
     }
 }

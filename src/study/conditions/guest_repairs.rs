@@ -9,6 +9,7 @@ use crate::failures::script::assumed_repair;
 use crate::search::refine::exceeds;
 use hadr_results::figure::amount::time;
 use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::reply::Reply;
 
 /// The guest may be down for twice as long as a server.
 pub(super) const CHALLENGE: Challenge =
@@ -40,16 +41,20 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
                 let position = if events.len() == 1 { String::new() } else { format!(".{number}") };
                 let key = format!("incidents.{incident}{position}.for");
                 let otherwise = objective.value_under_other_assumption(doubled, Some(case.disruption.label()));
+                let asked = format!("Is {name} down for {}, like a server?", time(repair));
                 let question = OpenQuestion {
                     topic: format!("how long {name} is down"),
                     statement: format!("{name} is assumed to be down for {}, like a server", time(repair)),
                     before_figure: Some("; with twice the time, ".into()),
-                    values: vec![time(repair)],
                     advice: ", or else state the real time, or the `restart` of the service".into(),
                     is_default: true,
                     ..OpenQuestion::new("assumed_repair", vec![name], key, Some(otherwise))
                 };
-                pass.ask(question.with("duration", repair));
+                let replies = [
+                    Reply::assumed("yes").value(time(repair)),
+                    Reply::otherwise("twice that").advise("state the real time, or its `restart`"),
+                ];
+                pass.ask(question.asking(asked, replies).with("duration", repair));
                 return;
             }
         }

@@ -11,6 +11,7 @@ use hadr_core::phrase::some_of;
 use hadr_record::TrialRecord;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::{NAMED, OpenQuestion};
+use hadr_results::objective::reply::Reply;
 use hadr_sim::system::graph::{PoolId, PoolKind};
 use hadr_sim::system::{Instance, Service, System};
 
@@ -48,7 +49,9 @@ fn shared_host(pool: Service, objective: &CompiledObjective, evidence: &Evidence
     let hosts = system.service(pool).base.clone();
     let key = format!("services.{hosts}.capacity_each");
     let subjects = Vec::from_iter(sharing.iter().map(|&guest| system.service(guest).name.clone()));
-    Some(OpenQuestion {
+    let asked = format!("Do the primaries of {} share the capacity of a host of {hosts}?", some_of(&subjects, NAMED));
+    let state_capacity = format!("state `{key}`");
+    let question = OpenQuestion {
         topic: format!("the capacity of {hosts}"),
         statement: format!("the primaries of {} can meet on a host of {hosts}", some_of(&subjects, NAMED)),
         before_figure: Some("; if they share its capacity, it ".into()),
@@ -56,7 +59,12 @@ fn shared_host(pool: Service, objective: &CompiledObjective, evidence: &Evidence
             "; make each host a service with that capacity and list these as `members`, or else state `{key}`"
         ),
         ..OpenQuestion::new("shared_host", subjects, key, Some(otherwise)).with("hosts", hosts)
-    })
+    };
+    let replies = [
+        Reply::assumed("no").advise(state_capacity),
+        Reply::otherwise("yes").advise("make each host a service, and list these as `members`"),
+    ];
+    Some(question.asking(asked, replies))
 }
 
 /// Returns whether two services have instances on the same host of a pool, or its scheduler may put them there.

@@ -13,6 +13,7 @@ use hadr_results::Verdict;
 use hadr_results::figure::amount::time;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::{Blocked, Ignored, Owner};
 use hadr_scenario::{KeyPath, without_place};
 use serde::Serialize;
@@ -40,14 +41,17 @@ pub(super) fn question(
 ) -> OpenQuestion {
     let line = evidence.design.line(&key).map_or("a value".into(), |line| format!("line {line}"));
     let effect = warning.delay.map_or_default(|delay| format!(", and could add {}", time(delay)));
-    OpenQuestion {
+    let asked = format!("Does it matter that {line} is not simulated as written ({})?", warning.message);
+    let replies = [Reply::assumed("no"), Reply::otherwise("yes").advise(&warning.help)];
+    let question = OpenQuestion {
         topic: "a value that is not simulated as written".into(),
         statement: format!("a value is not simulated as written{effect}"),
         detailed_statement: Some(format!("{line} is not simulated as written{effect} ({})", warning.message)),
         advice: format!("; {}", warning.help),
         is_default: true,
         ..OpenQuestion::new("ignored", subjects, key, otherwise).with_all(warning)
-    }
+    };
+    question.asking(asked, replies)
 }
 
 fn examine(pass: &mut Pass, evidence: &Evidence) {

@@ -11,6 +11,7 @@ use hadr_results::figure::cut_set::{CauseKind, CutSet};
 use hadr_results::objective::decision::Doubt;
 use hadr_results::objective::question::OpenQuestion;
 use hadr_results::objective::reason::Arithmetic;
+use hadr_results::objective::reply::Reply;
 use hadr_results::report::finding::IMPLIED_LINKS;
 use hadr_results::report::ruling::{Objection, VerdictPart};
 use hadr_results::{Held, Metric, Report, Scope, Verdict};
@@ -70,6 +71,10 @@ impl<'s> ImpliedLinks<'s> {
         }
         let mttr = self.mtbf_of_backbone * BACKBONE_UNAVAILABILITY;
         let down = mttr / (self.mtbf + mttr);
+        let backbone = Reply { verdict: Some(Held::Met), ..Reply::untried("99.99%") }
+            .value(format!("{:.1} years", self.mtbf_of_backbone / YEAR));
+        let as_assumed = Reply { verdict: Some(Held::Missed), ..Reply::assumed(format!("{} down", percent(down))) }
+            .value(time(self.mtbf));
         let question = OpenQuestion {
             topic: "how reliable the links are".into(),
             statement: format!(
@@ -77,12 +82,11 @@ impl<'s> ImpliedLinks<'s> {
                  would be met",
                 percent(down)
             ),
-            values: vec![format!("{:.1} years", self.mtbf_of_backbone / YEAR), time(self.mtbf)],
             advice: ", or else state the real links under `links`".into(),
             is_default: true,
             ..OpenQuestion::new(IMPLIED_LINKS, Vec::new(), KEY.into(), None)
         };
-        Some(question.with("link", link))
+        Some(question.asking(format!("How reliable is the link {link}?"), [backbone, as_assumed]).with("link", link))
     }
 
     /// Returns the first implied link in a cut set.

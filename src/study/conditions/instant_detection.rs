@@ -5,6 +5,7 @@ use super::evidence::Evidence;
 use super::stricter::{Miss, Stricter};
 use hadr_core::phrase::some_of;
 use hadr_results::objective::question::{NAMED, NAMED_IN_TOPIC, OpenQuestion};
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::query::members::replaced_at_once;
 use hadr_scenario::without_place;
 
@@ -22,12 +23,14 @@ fn propose(evidence: &Evidence) -> Stricter {
 }
 
 fn ask(miss: Miss, _: &Evidence) -> OpenQuestion {
-    OpenQuestion {
+    let asked = format!("Is a failure of {} noticed at once?", some_of(&miss.names, NAMED));
+    let question = OpenQuestion {
         topic: format!("how a failure of {} is detected", some_of(&miss.names, NAMED_IN_TOPIC)),
         statement: format!("the member {} is assumed to be replaced without detection", some_of(&miss.names, NAMED)),
         before_figure: Some("; with the default health check, ".into()),
-        values: vec!["{noticed_after: 0 s}".into(), "{}".into()],
         is_default: true,
         ..miss.question("instant_detection")
-    }
+    };
+    let replies = [Reply::assumed("yes").value("{noticed_after: 0 s}"), Reply::otherwise("no").value("{}")];
+    question.asking(asked, replies)
 }

@@ -6,6 +6,7 @@ use super::stricter::{Miss, Stricter};
 use hadr_core::phrase::some_of;
 use hadr_core::value::{Law, Span};
 use hadr_results::objective::question::{NAMED, NAMED_IN_TOPIC, OpenQuestion};
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::Readiness;
 use hadr_scenario::query::standby::{has_start_step, serving_instances};
 use hadr_scenario::without_place;
@@ -36,13 +37,18 @@ fn propose(evidence: &Evidence) -> Stricter {
 }
 
 fn ask(miss: Miss, _: &Evidence) -> OpenQuestion {
-    OpenQuestion {
+    let asked = format!("How long does the cold standby {} take to start?", some_of(&miss.names, NAMED));
+    let question = OpenQuestion {
         topic: format!("how long {} takes to start", some_of(&miss.names, NAMED_IN_TOPIC)),
         statement: format!("the cold standby {} is assumed to start in no time", some_of(&miss.names, NAMED)),
         before_figure: Some(format!("; if it takes {USUAL_START}, ")),
-        values: vec![USUAL_START.to_string()],
         advice: ", or else state the real time".into(),
         is_default: true,
         ..miss.question("instant_start")
-    }
+    };
+    let replies = [
+        Reply::assumed("no time").advise("state the real time"),
+        Reply::otherwise(USUAL_START.to_string()).value(USUAL_START.to_string()),
+    ];
+    question.asking(asked, replies)
 }

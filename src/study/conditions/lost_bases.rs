@@ -6,6 +6,7 @@
 use super::challenge::{Challenge, Pass, Test};
 use super::evidence::Evidence;
 use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::reply::Reply;
 
 /// A frequent backup may be useless without its base.
 pub(super) const CHALLENGE: Challenge = Challenge {
@@ -32,16 +33,24 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
             let name = &spec.base;
             let key = evidence.design.service_path(&spec.name, "restore") + ".from";
             let otherwise = objective.value_under_other_assumption(f64::INFINITY, Some(case.disruption.label()));
+            let full =
+                Reply { value: evidence.backup_entry(lost.service, lost.source).cloned(), ..Reply::assumed("yes") };
             let question = OpenQuestion {
                 topic: format!("whether {backup} of {name} is a full backup"),
                 statement: format!("{backup} of {name} is assumed to be a full backup, which does not need {base}"),
                 before_figure: Some("; if it holds only logs, ".into()),
-                values: Vec::from_iter(evidence.backup_entry(lost.service, lost.source).cloned()),
                 advice: format!(", or else replace it with `logs_every` on {base}"),
                 is_default: true,
                 ..OpenQuestion::new("lost_base", vec![name.clone()], key, Some(otherwise))
             };
-            pass.ask(question.with("backup", backup).with("base", base));
+            let replies =
+                [full, Reply::otherwise("only logs").advise(format!("replace it with `logs_every` on {base}"))];
+            pass.ask(
+                question
+                    .asking(format!("Is {backup} of {name} a full backup, which does not need {base}?"), replies)
+                    .with("backup", backup)
+                    .with("base", base),
+            );
             return;
         }
     }

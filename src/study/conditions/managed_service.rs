@@ -6,6 +6,7 @@ use super::counterfactual;
 use crate::objective::CompiledObjective;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::Accepted;
 use hadr_scenario::query::find::{OUTSIDE, placements};
 use hadr_sim::system::{Component, Service, System};
@@ -66,7 +67,7 @@ fn needs(objective: &CompiledObjective, service: Service, system: &System) -> bo
 }
 
 fn question(service: &str, key: String, otherwise: Otherwise) -> OpenQuestion {
-    OpenQuestion {
+    let question = OpenQuestion {
         topic: format!("where {service} runs"),
         statement: format!("the managed service {service} is assumed to survive every site"),
         before_figure: Some("; if it does not, ".into()),
@@ -74,5 +75,7 @@ fn question(service: &str, key: String, otherwise: Otherwise) -> OpenQuestion {
         advice: ", or else state its `in`".into(),
         is_default: true,
         ..OpenQuestion::new("managed_service", vec![service.into()], key, Some(otherwise))
-    }
+    };
+    let replies = [Reply::assumed("yes"), Reply::otherwise("no").advise("state its `in`")];
+    question.asking(format!("Does the managed service {service} survive the loss of every site?"), replies)
 }

@@ -11,6 +11,7 @@ use hadr_core::phrase::some_of;
 use hadr_record::TrialRecord;
 use hadr_results::Kind;
 use hadr_results::objective::question::{NAMED, OpenQuestion};
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::{Accepted, Enough, Replication};
 use hadr_sim::system::{Command, Component, NodeIdentity, Service, System};
 use hadr_sim::{Injection, LinkUse};
@@ -39,12 +40,18 @@ pub(super) const HUNG_STANDBY: Challenge =
 
 /// Builds the question on a shortcoming of the model.
 pub(super) fn question(message: String, subjects: Vec<String>, key: String) -> OpenQuestion {
-    OpenQuestion {
+    let asked = format!("Can this be ignored: {message}?");
+    worded(&asked, message, subjects, key)
+}
+
+fn worded(asked: &str, message: String, subjects: Vec<String>, key: String) -> OpenQuestion {
+    let question = OpenQuestion {
         topic: "a limit of the model".into(),
         statement: message.clone(),
         accepted_as: Some(Accepted::ModelLimits),
         ..OpenQuestion::new("model_limit", subjects, key, None).with("message", message)
-    }
+    };
+    question.asking(asked, [Reply::assumed("yes"), Reply::untried("no")])
 }
 
 /// Asks about the first service whose writes come from a backlog, and share the bandwidth of a link.
@@ -87,7 +94,9 @@ fn unmodeled(pass: &mut Pass, evidence: &Evidence) {
     for (text, subjects) in by_text {
         let message = format!("the model of {} is incomplete ({text})", some_of(&subjects, NAMED));
         let key = evidence.design.service_path(&subjects[0], "unmodeled");
-        pass.ask(question(message, subjects, key));
+        // Every report has the text itself below its title.
+        let asked = format!("Can what the model of {} leaves out be ignored?", some_of(&subjects, NAMED));
+        pass.ask(worded(&asked, message, subjects, key));
     }
 }
 

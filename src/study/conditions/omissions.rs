@@ -12,6 +12,7 @@ use hadr_results::figure::amount::percent;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
 use hadr_results::objective::remark::{Effect, Remark};
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::Writers;
 use hadr_scenario::query::find::host_pools;
@@ -83,14 +84,15 @@ fn destroyed_back_ends(pass: &mut Pass, evidence: &Evidence) {
         {
             let key = evidence.design.service_path(name, "stateful");
             let otherwise = objective.value_under_other_assumption(f64::INFINITY, Some(case.disruption.label()));
-            pass.ask(OpenQuestion {
+            let question = OpenQuestion {
                 topic: format!("whether {name} holds data"),
                 statement: format!("the service {name} is assumed to hold no data"),
                 before_figure: Some("; if it does, ".into()),
-                values: vec!["true".into(), "false".into()],
                 is_default: true,
                 ..OpenQuestion::new("taken_as_stateless", vec![name.clone()], key, Some(otherwise))
-            });
+            };
+            let replies = [Reply::otherwise("yes").value("true"), Reply::assumed("no").value("false")];
+            pass.ask(question.asking(format!("Does {name} hold data?"), replies));
         }
     }
 }
@@ -127,15 +129,19 @@ fn stores_without_failover(pass: &mut Pass, evidence: &Evidence) {
                 ..objective.value_under_other_assumption(failure.lasts, Some(failure.label()))
             };
             asked.push(&spec.base);
-            pass.ask(OpenQuestion {
+            let question = OpenQuestion {
                 topic: format!("whether {} has a primary", spec.base),
                 statement: format!("any instance of {} is assumed to serve any request", spec.base),
                 before_figure: Some("; if it has a primary and no failover, ".into()),
-                values: vec!["false".into()],
                 advice: ", or else state its `failover`".into(),
                 is_default: true,
                 ..OpenQuestion::new("taken_as_pool", vec![spec.base.clone()], key, Some(otherwise))
-            });
+            };
+            let replies = [
+                Reply::assumed("yes").value("false"),
+                Reply::otherwise("it has a primary").advise("state its `failover`"),
+            ];
+            pass.ask(question.asking(format!("Can any instance of {} serve any request?", spec.base), replies));
         }
     }
 }

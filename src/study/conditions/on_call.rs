@@ -12,6 +12,7 @@ use hadr_record::dependencies::Dependencies;
 use hadr_results::Verdict;
 use hadr_results::figure::amount::time;
 use hadr_results::objective::question::{NAMED, NAMED_IN_TOPIC, OpenQuestion};
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::ON_CALL;
 use hadr_scenario::query::promotion::{is_promotable, omits_on_call};
 use hadr_scenario::query::redirects;
@@ -64,14 +65,23 @@ fn question(objective: &CompiledObjective, verdict: &Verdict, evidence: &Evidenc
     }
     let key = operator_key(first, scenario, system)?;
     let names = some_of(&services, NAMED);
-    Some(OpenQuestion {
+    let longest = declared.iter().copied().map(response_time).fold(0.0, f64::max);
+    let mut replies = Vec::new();
+    for &person in &declared {
+        // Only the slowest person has a figure.
+        let name = &person.name;
+        let reply = if response_time(person) == longest { Reply::otherwise(name) } else { Reply::untried(name) };
+        replies.push(reply.value(name));
+    }
+    replies.push(Reply::assumed(format!("anyone, within {}", time(delay))).value(ON_CALL));
+    let question = OpenQuestion {
         topic: format!("who recovers {}", some_of(&services, NAMED_IN_TOPIC)),
         statement: format!("the built-in `on-call` recovers {names}, and begins after {} at any hour", time(delay)),
         before_figure: Some("; with your slowest person, ".into()),
-        values: declared.iter().map(|person| person.name.clone()).chain([ON_CALL.into()]).collect(),
         is_default: true,
         ..OpenQuestion::new("built_in_operator", services, key, otherwise).with("delay", delay)
-    })
+    };
+    Some(question.asking(format!("Who recovers {names}?"), replies))
 }
 
 /// Returns the mean time in which a person notices and decides, in seconds.

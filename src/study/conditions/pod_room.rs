@@ -15,6 +15,7 @@ use hadr_results::objective::condition::ProductLimit;
 use hadr_results::objective::guess::guess_reason;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::{NAMED, OpenQuestion};
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::ReschedulePolicy;
 use hadr_sim::engine::TICK;
 use hadr_sim::inspect::room::Arrivals;
@@ -110,14 +111,19 @@ fn question(
 ) -> OpenQuestion {
     let key = if doubt.key.is_empty() { evidence.design.service_path(&subjects[0], "tier") } else { doubt.key.clone() };
     match &doubt.cause {
-        RoomCause::Unsized(guest) => OpenQuestion {
-            topic: format!("the size of {guest}"),
-            statement: format!("the guest {guest} is assumed to need no room"),
-            before_figure: Some(format!("; if {} finds no host, ", some_of(&subjects, NAMED))),
-            advice: format!("; state `{key}`"),
-            is_default: true,
-            ..OpenQuestion::new("unsized_guest", subjects, key, Some(otherwise)).with("guest", guest)
-        },
+        RoomCause::Unsized(guest) => {
+            let asked = format!("Do the hosts have room for {} beside the guest {guest}?", some_of(&subjects, NAMED));
+            let replies = [Reply::assumed("yes").advise(format!("state `{key}`")), Reply::otherwise("no")];
+            let question = OpenQuestion {
+                topic: format!("the size of {guest}"),
+                statement: format!("the guest {guest} is assumed to need no room"),
+                before_figure: Some(format!("; if {} finds no host, ", some_of(&subjects, NAMED))),
+                advice: format!("; state `{key}`"),
+                is_default: true,
+                ..OpenQuestion::new("unsized_guest", subjects, key, Some(otherwise)).with("guest", guest)
+            };
+            question.asking(asked, replies)
+        }
         RoomCause::Kubernetes { reason, advice } => {
             let limit = ProductLimit {
                 product: PRODUCT.into(),

@@ -19,6 +19,7 @@ use hadr_results::objective::condition::ProductLimit;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::{NAMED, NAMED_IN_TOPIC, OpenQuestion};
 use hadr_results::objective::remark::RemarkData;
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::{Objective, ServedAt};
 use hadr_scenario::{Harm, ProfileLimit, Situation};
 use hadr_sim::Trial;
@@ -46,13 +47,30 @@ pub(super) fn question(
     key: String,
     otherwise: Option<Otherwise>,
 ) -> OpenQuestion {
-    OpenQuestion {
+    let asked = format!(
+        "Does the real {} do worse ({})? It may: {}.",
+        some_of(&subjects, NAMED),
+        shortcoming.when,
+        shortcoming.message
+    );
+    let replies =
+        [Reply::assumed("no"), Reply::otherwise("at worst").advise(format!("set `{key}` to {}", shortcoming.advice))];
+    let question = OpenQuestion {
         topic: format!("the real behavior of {}", some_of(&subjects, NAMED_IN_TOPIC)),
         statement: may_do_worse(&some_of(&subjects, NAMED), &shortcoming.when, &shortcoming.message),
         before_figure: otherwise.as_ref().map(|figure| format!("; at worst, {}", figure.unnamed_pool())),
         advice: format!("; set `{key}` to {}", shortcoming.advice),
         ..OpenQuestion::new(ProductLimit::KIND, subjects, key, otherwise).with_all(shortcoming)
+    };
+    question.asking(asked, replies)
+}
+
+/// Offers `values` for the key of a [`question`], in place of its advice. `hint` helps to choose among them.
+pub(super) fn with_values(mut question: OpenQuestion, values: Vec<String>, hint: &str) -> OpenQuestion {
+    for reply in &mut question.facts.replies {
+        reply.advice = None;
     }
+    OpenQuestion { values, advice: format!("; {hint}"), ..question }
 }
 
 fn may_do_worse(subject: &str, when: &str, message: &str) -> String {
@@ -141,12 +159,11 @@ impl<'a> ShortcomingChecker<'a> {
             advice: advice.clone(),
             source: shortcoming.source.clone(),
         };
-        let mut open_question = question(details, vec![service.into()], key, otherwise);
-        if !shortcoming.answers.is_empty() {
-            open_question.values = shortcoming.answers.clone();
-            open_question.advice = format!("; {advice}");
+        let open_question = question(details, vec![service.into()], key, otherwise);
+        if shortcoming.answers.is_empty() {
+            return open_question;
         }
-        open_question
+        with_values(open_question, shortcoming.answers.clone(), advice)
     }
 
     /// Returns whether the file says that degraded service meets an RTO. The RTO then does not depend on how long the

@@ -6,6 +6,7 @@ use crate::objective::{CompiledObjective, StricterReading};
 use hadr_results::objective::excluded::Excluded;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::Accepted;
 use hadr_sim::system::System;
 
@@ -41,14 +42,19 @@ fn question(
             ..OpenQuestion::new("features", vec![system.feature(feature).name.clone()], key, Some(otherwise))
         },
         StricterReading::FullService => objective.question_on_full_service(otherwise),
-        StricterReading::SinceCorruption => OpenQuestion {
-            topic: "when the clock starts in a corruption".into(),
-            statement: "the clock starts when a corruption is noticed".into(),
-            before_figure: Some("; from the corruption itself, ".into()),
-            accepted_as: Some(Accepted::UndetectedCorruption),
-            advice: ", or else shorten the time until it is noticed".into(),
-            ..OpenQuestion::new("undetected_corruption", Vec::new(), key, Some(otherwise))
-        },
+        StricterReading::SinceCorruption => {
+            let question = OpenQuestion {
+                topic: "when the clock starts in a corruption".into(),
+                statement: "the clock starts when a corruption is noticed".into(),
+                before_figure: Some("; from the corruption itself, ".into()),
+                accepted_as: Some(Accepted::UndetectedCorruption),
+                advice: ", or else shorten the time until it is noticed".into(),
+                ..OpenQuestion::new("undetected_corruption", Vec::new(), key, Some(otherwise))
+            };
+            let replies =
+                [Reply::assumed("yes"), Reply::otherwise("no").advise("shorten the time until it is noticed")];
+            question.asking("Does the clock start only when a corruption is noticed?", replies)
+        }
     }
 }
 

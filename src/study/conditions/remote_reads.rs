@@ -5,6 +5,7 @@ use super::evidence::Evidence;
 use super::stricter::{Miss, Stricter};
 use hadr_core::phrase::some_of;
 use hadr_results::objective::question::{NAMED, NAMED_IN_TOPIC, OpenQuestion};
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::Accepted;
 use hadr_scenario::query::find::{place_of_copy, placements, site};
 use hadr_scenario::without_place;
@@ -33,11 +34,13 @@ fn propose(evidence: &Evidence) -> Stricter {
 }
 
 fn ask(miss: Miss, _: &Evidence) -> OpenQuestion {
-    OpenQuestion {
+    let asked = format!("Do callers read from the copy {} in another site?", some_of(&miss.names, NAMED));
+    let question = OpenQuestion {
         topic: format!("whether {} serves reads", some_of(&miss.names, NAMED_IN_TOPIC)),
         statement: format!("callers are assumed to read from the copy {} in another site", some_of(&miss.names, NAMED)),
         before_figure: Some(format!("; if they do not, {}", miss.otherwise.unnamed_pool())),
         accepted_as: Some(Accepted::RemoteReads),
         ..miss.question("remote_reads")
-    }
+    };
+    question.asking(asked, [Reply::assumed("yes"), Reply::otherwise("no")])
 }

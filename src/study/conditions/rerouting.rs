@@ -9,6 +9,7 @@ use hadr_core::phrase::some_of;
 use hadr_core::value::{Law, Span};
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::{NAMED, NAMED_IN_TOPIC, OpenQuestion};
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::Accepted;
 use hadr_scenario::query::detours::Detours;
 use hadr_scenario::without_place;
@@ -90,13 +91,18 @@ fn failed_links(case: &Case, links: &BTreeSet<Link>, system: &System) -> BTreeSe
 
 fn question(links: Vec<String>, otherwise: Otherwise) -> OpenQuestion {
     let key = format!("links.{}.noticed_after", links[0]);
-    OpenQuestion {
+    let asked = format!("How soon is traffic rerouted around {}?", some_of(&links, NAMED));
+    let question = OpenQuestion {
         topic: format!("how soon traffic is rerouted around {}", some_of(&links, NAMED_IN_TOPIC)),
         statement: format!("traffic is assumed to be rerouted at once when a link fails ({})", some_of(&links, NAMED)),
         before_figure: Some(format!("; if routers take {HOLD_TIME}, ")),
-        values: vec!["0 s".into(), HOLD_TIME.to_string()],
         accepted_as: Some(Accepted::ModelLimits),
         is_default: true,
         ..OpenQuestion::new("rerouting_time", links, key, Some(otherwise))
-    }
+    };
+    let replies = [
+        Reply::assumed("at once").value("0 s"),
+        Reply::otherwise(format!("after {HOLD_TIME}")).value(HOLD_TIME.to_string()),
+    ];
+    question.asking(asked, replies)
 }

@@ -41,9 +41,6 @@ fn ask(miss: Miss, evidence: &Evidence) -> OpenQuestion {
         advice: advice.into(),
         source: "the default timeouts of its client libraries".into(),
     };
-    OpenQuestion {
-        values: vec![usual.to_string(), slow.to_string()],
-        advice: format!("; that is {advice}"),
-        ..profile_limits::question(limit, miss.names, miss.first.key.clone(), Some(miss.otherwise))
-    }
+    let question = profile_limits::question(limit, miss.names, miss.first.key.clone(), Some(miss.otherwise));
+    profile_limits::with_values(question, vec![usual.to_string(), slow.to_string()], &format!("that is {advice}"))
 }

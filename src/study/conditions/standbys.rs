@@ -9,6 +9,7 @@ use hadr_core::phrase::some_of;
 use hadr_record::TrialRecord;
 use hadr_results::objective::question::{NAMED, NAMED_IN_TOPIC, OpenQuestion};
 use hadr_results::objective::remark::{Effect, Remark};
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::{Readiness, Standby};
 use hadr_sim::system::{Service, System};
 
@@ -52,14 +53,16 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
     let key = format!("services.{}.standby", names[0]);
     let mut consequences = counterfactual::of_design(evidence, &switched_off, &failures, &[number]);
     if let Some(otherwise) = consequences.figures.remove(&number) {
-        pass.ask(OpenQuestion {
+        let asked = format!("Is the standby {} running?", some_of(&names, NAMED));
+        let question = OpenQuestion {
             topic: format!("whether the standby {} is running", some_of(&names, NAMED_IN_TOPIC)),
             statement: format!("the standby {} is assumed to be running", some_of(&names, NAMED)),
             before_figure: Some("; if it has to start first, ".into()),
-            values: vec!["hot".into(), "cold".into()],
             is_default: true,
             ..OpenQuestion::new("running_standby", names, key, Some(otherwise))
-        });
+        };
+        let replies = [Reply::assumed("yes").value("hot"), Reply::otherwise("no").value("cold")];
+        pass.ask(question.asking(asked, replies));
     } else if objective.limits_recovery() && !consequences.worse.is_empty() {
         pass.found.notes.push(taken_as_running(&names, key));
     }

@@ -12,6 +12,7 @@ use hadr_core::value::{Law, Span};
 use hadr_record::TrialRecord;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::{NAMED, NAMED_IN_TOPIC, OpenQuestion};
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::Accepted;
 use hadr_sim::system::{Service, System};
 use std::collections::{BTreeMap, BTreeSet};
@@ -75,15 +76,19 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
     }
     let mut subjects: Vec<String> = delayed.keys().map(|&guest| system.service(guest).base.clone()).collect();
     subjects.dedup();
+    let asked = format!("Can {} start while its dependencies do?", some_of(&subjects, NAMED));
     // The report joins `statement`, `before_figure` and the figure into a sentence. `advice` continues another one.
-    pass.ask(OpenQuestion {
+    let question = OpenQuestion {
         topic: format!("when {} can start", some_of(&subjects, NAMED_IN_TOPIC)),
         statement: format!("the start of {} is assumed to overlap that of its dependencies", some_of(&subjects, NAMED)),
         before_figure: Some("; if it must follow theirs, ".into()),
         accepted_as: Some(Accepted::OverlappingStarts),
         advice: ", after adding their time to its `start` if it must follow".into(),
         ..OpenQuestion::new("overlapping_starts", subjects, objective.key("accepts"), Some(otherwise))
-    });
+    };
+    let replies =
+        [Reply::assumed("yes"), Reply::otherwise("no").advise("add their time to its `start`, and then answer yes")];
+    pass.ask(question.asking(asked, replies));
 }
 
 /// Returns the services with a stated `start` that an objective needs, dependencies first.

@@ -13,6 +13,7 @@ use hadr_results::objective::note::GuestsWithoutHost;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
 use hadr_results::objective::remark::Remark;
+use hadr_results::objective::reply::Reply;
 use hadr_sim::engine::TICK;
 use hadr_sim::inspect::obstacles::stranded_guests;
 use hadr_sim::system::{Component, Service, System};
@@ -67,14 +68,16 @@ fn question(
     let key = evidence.design.service_path(name, "min_available");
     let figure = objective.value_under_other_assumption(case.disruption.lasts, Some(case.disruption.label()));
     let otherwise = Otherwise { is_typical: true, ..figure };
-    OpenQuestion {
+    let question = OpenQuestion {
         topic: format!("whether {name} needs all its instances"),
         statement: format!("no host is left for {stranded} of {instances} instances of {name}"),
         before_figure: Some("; if it needs all, ".into()),
-        values: vec!["all".into(), "1".into()],
         is_default: true,
         ..OpenQuestion::new("stranded_guests", vec![name.clone()], key, Some(otherwise))
-    }
+    };
+    let replies = [Reply::otherwise("yes").value("all"), Reply::assumed("no").value("1")];
+    question
+        .asking(format!("Does {name} need all its instances? No host is left for {stranded} of {instances}."), replies)
 }
 
 /// Returns whether a service has several guests, and nothing shows that they stand in for each other.

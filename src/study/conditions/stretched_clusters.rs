@@ -8,6 +8,7 @@ use super::evidence::Evidence;
 use super::stricter::{Miss, Stricter};
 use hadr_core::phrase::some_of;
 use hadr_results::objective::question::{NAMED, NAMED_IN_TOPIC, OpenQuestion};
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::Locality;
 use hadr_scenario::query::find::host_pools;
 use hadr_scenario::without_place;
@@ -37,13 +38,15 @@ fn propose(evidence: &Evidence) -> Stricter {
 }
 
 fn ask(miss: Miss, _: &Evidence) -> OpenQuestion {
-    OpenQuestion {
+    let asked = format!("Are the disks of {} available in every site?", some_of(&miss.names, NAMED));
+    let question = OpenQuestion {
         topic: format!("whether {} can restart in another site", some_of(&miss.names, NAMED_IN_TOPIC)),
         statement: format!("the disks of {} are assumed to be available in every site", some_of(&miss.names, NAMED)),
         before_figure: Some("; if they are not, ".into()),
-        values: vec!["anywhere".into(), "site".into()],
         advice: ", or else state its `stored_on`, or `stateful: false`".into(),
         is_default: true,
         ..miss.question("stretched_cluster")
-    }
+    };
+    let replies = [Reply::assumed("yes").value("anywhere"), Reply::otherwise("no").value("site")];
+    question.asking(asked, replies)
 }

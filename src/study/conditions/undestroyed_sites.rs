@@ -6,6 +6,7 @@ use super::challenge::{Challenge, Pass, Test};
 use super::evidence::Evidence;
 use hadr_core::seconds::YEAR;
 use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::reply::Reply;
 use hadr_sim::system::Component;
 
 /// Some outages of a site may destroy it.
@@ -28,16 +29,18 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
     let mut question = OpenQuestion {
         topic: "whether a site can be destroyed".into(),
         statement: format!("{}, but no stated failure destroys it", destruction.text()),
-        values: vec!["false".into()],
         advice: ", or else give the site a failure mode with `destroys: true`".into(),
         ..OpenQuestion::new("never_destroyed", vec![destruction.subject.clone()], key, None)
     };
+    let mut replies =
+        [Reply::assumed("no").value("false"), Reply::untried("yes").advise("add a mode with `destroys: true`")];
     // The short form of a site's rates cannot be combined with `failures`.
     if ["mtbf", "mttr", "afr", "sla"].iter().any(|rate| design.states(&format!("places.{site}.{rate}"))) {
-        question.values.clear();
+        replies[0] = Reply::assumed("no").advise("write its rates as modes under `failures`, with `destroys: false`");
         question.advice = "; write the site's rates as modes under `failures`, and state their `destroys`".into();
     }
-    pass.ask(question.with("destroyed", site).with("loss", destruction.loss));
+    let asked = format!("Can {site} be destroyed? No stated failure does that, but {}.", destruction.text());
+    pass.ask(question.asking(asked, replies).with("destroyed", site).with("loss", destruction.loss));
 }
 
 /// Returns the keys that say whether the failure modes of a site destroy it.

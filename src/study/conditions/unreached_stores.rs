@@ -10,6 +10,7 @@ use hadr_core::value::{Load, Span};
 use hadr_record::baseline::OutageSubject;
 use hadr_record::dependencies::Dependencies;
 use hadr_results::objective::question::{NAMED, NAMED_IN_TOPIC, OpenQuestion};
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::{Map, Need, Objective};
 use hadr_scenario::{Scenario, without_place};
 
@@ -60,13 +61,16 @@ fn stands_alone(name: &str, scenario: &Scenario) -> bool {
 }
 
 fn ask(miss: Miss, _: &Evidence) -> OpenQuestion {
-    OpenQuestion {
+    let asked = format!("Do users need {}?", some_of(&miss.names, NAMED));
+    let replies =
+        [Reply::otherwise("yes").value(format!("[{}]", miss.names.join(", "))), Reply::assumed("no").value("[]")];
+    let question = OpenQuestion {
         topic: format!("whether users need {}", some_of(&miss.names, NAMED_IN_TOPIC)),
         statement: format!("users are assumed not to need {}", some_of(&miss.names, NAMED)),
         before_figure: Some("; if they do, ".into()),
-        values: vec![format!("[{}]", miss.names.join(", ")), "[]".into()],
         advice: ", or else add it to the `needs` of the service that calls it".into(),
         is_default: true,
         ..miss.question("unreached_store")
-    }
+    };
+    question.asking(asked, replies)
 }

@@ -10,6 +10,7 @@ use crate::search::refine::exceeds;
 use hadr_core::seconds::WEEK;
 use hadr_record::TrialRecord;
 use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::Then;
 use hadr_sim::engine::{TICK, on_grid};
@@ -58,6 +59,7 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
     let key = key.map_or_else(|| objective.key("at_most"), |key| evidence.design.locate(&key.path).path);
     let pool = &system.service(pool).name;
     let otherwise = objective.value_under_other_assumption(highest, Some(case.disruption.label()));
+    let replies = [Reply::assumed("no"), Reply::otherwise("yes").advise(format!("see `{key}`"))];
     let mut question = OpenQuestion {
         topic: "the load of users who are down".into(),
         statement: "users are down".into(),
@@ -69,7 +71,8 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
         question.statement += &format!(", because {}", obstacle.text);
         question = question.with("cause", obstacle.text);
     }
-    pass.ask(question);
+    let asked = format!("Must {pool} have room for all users? It has less load while {}.", question.statement);
+    pass.ask(question.asking(asked, replies));
 }
 
 fn are_users_down(time: f64, record: &TrialRecord) -> bool {

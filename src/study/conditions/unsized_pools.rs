@@ -8,6 +8,7 @@ use super::evidence::Evidence;
 use crate::search::refine::exceeds;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::{Scenario, without_place};
 
 /// A pool without a capacity may have that of its model.
@@ -41,15 +42,18 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
         let name = &spec.name;
         let key = evidence.design.service_path(name, "capacity_each");
         let capacity = scenario.services[&model.name].capacity_each.as_ref();
-        pass.ask(OpenQuestion {
+        let value = capacity.map(|amount| format!("{} {}", amount.value, amount.unit));
+        let like_model = Reply { value, ..Reply::otherwise(format!("like {}", model.name)) };
+        let question = OpenQuestion {
             topic: format!("the capacity of {name}"),
             statement: format!("the capacity of {name} is assumed to be unlimited"),
             before_figure: Some(format!("; with servers like those of {}, it ", model.name)),
-            values: Vec::from_iter(capacity.map(|amount| format!("{} {}", amount.value, amount.unit))),
             advice: ", or else state the real capacity".into(),
             is_default: true,
             ..OpenQuestion::new("unsized_pool", vec![name.clone()], key, Some(otherwise))
-        });
+        };
+        let replies = [Reply::assumed("unlimited").advise("state the real capacity"), like_model];
+        pass.ask(question.asking(format!("What is the capacity of {name}?"), replies));
     }
 }
 

@@ -50,9 +50,7 @@ fn question(service: Service, pass: &Pass, evidence: &Evidence) -> Option<OpenQu
     let otherwise = pass.objective.value_under_other_assumption(time.0, None);
     let key = design.service_path(name, "failover.switchover");
     let simulated = design.scenario.services[name].failover.as_ref()?.promotion.duration.mean();
-    Some(OpenQuestion {
-        values: vec![Span(simulated).to_string(), time.to_string()],
-        advice: "; a runbook with a timed `fail_back` step is better".into(),
-        ..profile_limits::question(limit, vec![name.clone()], key, Some(otherwise))
-    })
+    let question = profile_limits::question(limit, vec![name.clone()], key, Some(otherwise));
+    let values = vec![Span(simulated).to_string(), time.to_string()];
+    Some(profile_limits::with_values(question, values, "a runbook with a timed `fail_back` step is better"))
 }

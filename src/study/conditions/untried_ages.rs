@@ -6,6 +6,7 @@
 use super::challenge::{Challenge, ChallengeInputs, Pass, Test};
 use crate::search::backup_ages;
 use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::reply::Reply;
 use hadr_sim::system::{Service, System};
 use hadr_sim::{SchedulePhase, Trial};
 
@@ -49,7 +50,7 @@ fn examine(passes: &mut [Pass], inquiry: &ChallengeInputs) {
 fn question(service: Service, when: &str, system: &System) -> OpenQuestion {
     let name = &system.service(service).name;
     let key = format!("services.{}.backups", system.service(service).base);
-    OpenQuestion {
+    let question = OpenQuestion {
         topic: format!("which backup of {name} is restored"),
         statement: format!(
             "not every timing of the backups was tried, and after {when}, a service such as {name} may take an older or \
@@ -57,5 +58,8 @@ fn question(service: Service, when: &str, system: &System) -> OpenQuestion {
         ),
         advice: "; state each service's `restore.from`, or each backup's `at`".into(),
         ..OpenQuestion::new("backup_ages", vec![name.clone()], key, None).with("when", when)
-    }
+    };
+    let tried = Reply::assumed("one that was tried").advise("state `restore.from`, or each backup's `at`");
+    let replies = [tried, Reply::untried("an older one")];
+    question.asking(format!("Which backup of {name} is restored after {when}? Not every timing was tried."), replies)
 }

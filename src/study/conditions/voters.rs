@@ -11,6 +11,7 @@ use super::evidence::{Evidence, promotions};
 use crate::objective::CompiledObjective;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::Accepted;
 use hadr_scenario::query::find::{placements, site};
 use hadr_sim::system::{Component, Service};
@@ -31,16 +32,21 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
         {
             let name = &spec.name;
             let key = format!("services.{}.failover.{key}", spec.base);
-            pass.ask(OpenQuestion {
+            let question = OpenQuestion {
                 topic: format!("where the voters of {name} are"),
                 statement: format!("the failover of {name} needs {voters}, which is assumed to survive either site"),
                 before_figure: Some("; if it does not, ".into()),
-                values: vec!["managed".into()],
                 accepted_as: Some(Accepted::ManagedService),
                 advice: ", or else name the service that votes".into(),
                 is_default: true,
                 ..OpenQuestion::new("managed_voters", vec![name.clone()], key, Some(otherwise)).with("voters", voters)
-            });
+            };
+            let replies =
+                [Reply::assumed("yes").value("managed"), Reply::otherwise("no").advise("name the service that votes")];
+            pass.ask(question.asking(
+                format!("The failover of {name} needs {voters}. Does that survive the loss of either site?"),
+                replies,
+            ));
         }
     }
 }

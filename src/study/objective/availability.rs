@@ -17,6 +17,7 @@ use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
 use hadr_results::objective::reason::Reason;
 use hadr_results::objective::remark::{Effect, Remark};
+use hadr_results::objective::reply::Reply;
 use hadr_results::{FigureId, Held, Metric, Report, Row, Scope, Verdict};
 use hadr_scenario::model::{Objective, Planned, ServedAt};
 use hadr_sim::system::System;
@@ -195,14 +196,18 @@ impl CompiledObjective<'_> {
         };
         // The first answer is the next multiple of 5% above the confidence interval, which the design meets.
         let generous = ((high / UNQUESTIONED_MISSES).floor() + 1.0) * UNQUESTIONED_MISSES;
-        Some(OpenQuestion {
+        let [many, few] = [generous.min(1.0), UNQUESTIONED_MISSES].map(percent);
+        let many = Reply { verdict: Some(Held::Met), ..Reply::untried(&many) }.value(many);
+        let few = Reply::otherwise(&few).value(few);
+        let question = OpenQuestion {
             topic: "how many periods may miss the target".into(),
             statement: format!("the mean is met, but the file does not say how many periods of {window} may miss"),
             before_figure: Some("; ".into()),
-            values: vec![percent(generous.min(1.0)), percent(UNQUESTIONED_MISSES)],
             advice: "; the share that your agreement allows is better".into(),
             ..OpenQuestion::new(WINDOWS_MISSED, Vec::new(), self.key("missed_at_most"), Some(otherwise))
-        })
+        };
+        let replies = [many, few];
+        Some(question.asking(format!("What share of the periods of {window} may miss the target?"), replies))
     }
 
     /// Returns a note on the features of the covered user groups that the objective does not judge, and that miss its

@@ -11,6 +11,7 @@ use hadr_record::{DowntimeMeasure, TrialRecord};
 use hadr_results::objective::excluded::Excluded;
 use hadr_results::objective::otherwise::Otherwise;
 use hadr_results::objective::question::OpenQuestion;
+use hadr_results::objective::reply::Reply;
 use hadr_scenario::model::{Accepted, Objective, ServedAt};
 use hadr_sim::system::{Service, System};
 use std::ops::Range;
@@ -61,14 +62,15 @@ impl CompiledObjective<'_> {
 
     /// Words the question whether degraded service counts, which both the failures and the annual estimate can raise.
     pub(crate) fn question_on_full_service(&self, otherwise: Otherwise) -> OpenQuestion {
-        OpenQuestion {
+        let question = OpenQuestion {
             topic: "whether degraded service counts".into(),
             statement: "degraded service counts as available".into(),
             before_figure: Some("; for full service, ".into()),
-            values: vec!["limited".into(), "full".into()],
             excludes: Some(Excluded::FullService),
             ..OpenQuestion::new("full_service", Vec::new(), self.key("level"), Some(otherwise))
-        }
+        };
+        let replies = [Reply::assumed("yes").value("limited"), Reply::otherwise("no").value("full")];
+        question.asking("Does degraded service count as available?", replies)
     }
 
     /// Returns the objective's subjects, and all that they need. For an objective on data, it returns the services that
