@@ -65,8 +65,8 @@ pub struct Start<'a> {
     pub varies: bool,
     /// Whether the added time is a wait for people who are off duty.
     pub out_of_hours: bool,
-    /// The seconds that most users wait at this start. It is set only in [`Starts::UsualOr`].
-    pub typical: f64,
+    /// The seconds until the first users are back at this start. It is set only in [`Starts::UsualOr`].
+    pub first_wait: f64,
 }
 
 /// The summaries of one failure at its usual start, and at each other start that the report has.
@@ -155,12 +155,12 @@ impl<'a> Impact<'a> {
         affected.all(|who| who.is_everyone && who.recover_together())
     }
 
-    /// Returns the seconds for which most users have the first symptom, at its worst start.
-    pub fn typical_wait(&self) -> f64 {
+    /// Returns the seconds for which all [`Self::users`] have the first symptom, at its worst start.
+    pub fn common_wait(&self) -> f64 {
         let NoticedSymptom { symptom, starts, .. } = &self.symptoms[0];
         match starts {
-            Starts::UsualOr(_, start) => start.typical.max(symptom.typical_seconds()),
-            _ => symptom.typical_seconds(),
+            Starts::UsualOr(_, start) => start.first_wait.max(symptom.first_seconds()),
+            _ => symptom.first_seconds(),
         }
     }
 
@@ -245,7 +245,7 @@ impl<'s, 'a> StartSummaries<'s, 'a> {
             share: in_week.and_then(|start| start.share),
             varies: in_week.is_some_and(|start| start.varies),
             out_of_hours: in_week.is_some_and(|start| start.out_of_hours),
-            typical: 0.0,
+            first_wait: 0.0,
         };
         let is_worse_than_usual = figure(worst) > figure(self.usual);
         is_worse_than_usual.then_some(WorseStart { summary: worst, start })
@@ -264,7 +264,7 @@ impl<'s, 'a> StartSummaries<'s, 'a> {
             }
             // The worst start is noticeably longer, so both times are given.
             Some(usual) if seconds > NOTICEABLE * usual.symptom.seconds() => {
-                let start = Start { typical: symptom.typical_seconds(), ..start };
+                let start = Start { first_wait: symptom.first_seconds(), ..start };
                 vec![NoticedSymptom::new(usual.symptom, Starts::UsualOr(seconds, start))]
             }
             // The times read the same.

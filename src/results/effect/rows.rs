@@ -210,7 +210,7 @@ impl<'a> NoticedSymptom<'a> {
     fn raise(&mut self, other: &Self) {
         assert_eq!(discriminant(&self.symptom), discriminant(&other.symptom));
         self.is_highest |= !reads_same(self.symptom.seconds(), other.symptom.seconds())
-            || !reads_same(self.symptom.typical_seconds(), other.symptom.typical_seconds())
+            || !reads_same(self.symptom.first_seconds(), other.symptom.first_seconds())
             || !reads_same(self.worst_seconds(), other.worst_seconds());
         let highest_share = match (self.share_of_worse_starts(), other.share_of_worse_starts()) {
             (Some(share), Some(other_share)) => Some(share.max(other_share)),

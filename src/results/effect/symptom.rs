@@ -6,7 +6,6 @@
 use super::groups::UsersByUnit;
 use super::summary::FailureSummary;
 use crate::failure::occurrence::RecurringOutage;
-use crate::failure::overload::OVERLOAD_THRESHOLD;
 use crate::failure::steps::RecoveryStep;
 use crate::figure::amount::{reads_longer, same_count};
 
@@ -84,24 +83,26 @@ impl<'a> Affected<'a> {
         self.steps.iter().rev().max_by(|a, b| a.seconds.total_cmp(&b.seconds)).expect("it has a step")
     }
 
-    /// Returns the typical step: the last one that at least half of the users still wait for. If there are several
-    /// units, it prefers people.
-    pub fn typical(&self) -> &RecoveryStep<'a> {
-        let first = self.steps.iter().find(|step| step.unit == "users").unwrap_or(&self.steps[0]);
-        // The first step of a unit has all its users. The threshold allows for rounding error.
-        let includes_half =
-            |step: &&RecoveryStep| step.unit == first.unit && 2.0 * OVERLOAD_THRESHOLD * step.users >= first.users;
-        self.steps.iter().rfind(includes_half).unwrap_or(first)
+    /// Returns the shortest step of the main unit, which has all the users of that unit. If there are several units,
+    /// the main one is that of people.
+    pub fn first(&self) -> &RecoveryStep<'a> {
+        self.steps.iter().find(|step| step.unit == "users").unwrap_or(&self.steps[0])
     }
 
-    /// Returns the steps other than the [`Self::typical`] one, each with only the users who are back with it.
-    pub fn atypical(&self) -> Vec<RecoveryStep<'a>> {
-        let mut atypical = Vec::new();
-        for (position, step) in self.steps.iter().enumerate().filter(|(_, step)| *step != self.typical()) {
+    /// Returns the steps of the main unit after the [`Self::first`], whose users wait longer than the others.
+    pub fn longer_steps(&self) -> impl Iterator<Item = &RecoveryStep<'a>> {
+        let unit = self.first().unit;
+        self.steps.iter().filter(move |step| step.unit == unit).skip(1)
+    }
+
+    /// Returns all steps but the [`Self::first`], each with only the users who are back with it.
+    pub fn further_parts(&self) -> Vec<RecoveryStep<'a>> {
+        let mut parts = Vec::new();
+        for (position, step) in self.steps.iter().enumerate().filter(|(_, step)| *step != self.first()) {
             let next = self.steps.get(position + 1).filter(|next| next.unit == step.unit);
-            atypical.push(RecoveryStep { users: step.users - next.map_or(0.0, |next| next.users), ..*step });
+            parts.push(RecoveryStep { users: step.users - next.map_or(0.0, |next| next.users), ..*step });
         }
-        atypical
+        parts
     }
 
     /// Whether all affected users recover after the same time, as far as the shown digits can tell.
@@ -132,9 +133,9 @@ impl<'a> Symptom<'a> {
         }
     }
 
-    /// Returns the seconds for which most of the affected users have the symptom, or 0 if it counts no users.
-    pub fn typical_seconds(&self) -> f64 {
-        self.affected().map_or(0.0, |who| who.typical().seconds)
+    /// Returns the seconds until the first users are rid of the symptom, or 0 if it counts no users.
+    pub fn first_seconds(&self) -> f64 {
+        self.affected().map_or(0.0, |who| who.first().seconds)
     }
 
     /// Returns the longest time of the symptom, or 0 if it has none.

@@ -69,9 +69,14 @@ pub fn times<const N: usize>(seconds: [f64; N]) -> [String; N] {
     })
 }
 
-/// Formats a duration with `digits` significant digits.
+/// Formats a duration with `digits` significant digits. A half hour is never rounded away, since a day between backups
+/// and 30 min to make one would then read like a day.
 pub fn time_in(seconds: f64, digits: i32) -> String {
-    numerals::duration(seconds, digits)
+    /// A failure "just before" a backup is up to this many seconds short of it.
+    const JUST_BEFORE: f64 = 2.0;
+    let (size, _) = unit(seconds);
+    let has_half_hour = size == HOUR && (seconds % HOUR - HOUR / 2.0).abs() <= JUST_BEFORE;
+    numerals::duration(seconds, if has_half_hour { digits.max(3) } else { digits })
 }
 
 /// Formats a duration as a recovery plan states it: `45 s`, `10 min`, `4 h 15 min`, `72 h`, `4 days 2 h`.

@@ -20,7 +20,7 @@ const SAME_FIGURE: f64 = 0.01;
 /// A remainder below this fraction of a figure is rounding error.
 const ROUNDING: f64 = 1e-9;
 
-/// Sets the basis of each verdict, of each total of annual downtime, and of the longest failover.
+/// Sets the basis of each verdict, of each total of annual downtime, and of the longest outage in each failure.
 ///
 /// It must be called while the keys in the verdicts' reasons still include the names of places. It does nothing for a
 /// list of applications, whose report has questions instead.
@@ -38,8 +38,8 @@ pub fn add_bases(report: &mut Report, design: &Design) {
     for verdict in &report.objectives {
         verdict_bases.push(builder.basis_of_verdict(verdict, &totals));
     }
-    if let Some(failover) = longest_failover(report) {
-        row_bases[failover.row_index] = Some(Box::new(builder.basis_of_failover(failover.path)));
+    for outage in longest_outages(report) {
+        row_bases[outage.row_index] = Some(Box::new(builder.basis_of_outage(outage.path)));
     }
 
     for (row, basis) in report.rows.iter_mut().zip(row_bases) {
@@ -70,45 +70,36 @@ fn annual_totals<'a>(rows: &'a [Row], bases: &'a [Option<Box<Basis>>]) -> Vec<An
     totals
 }
 
-/// An outage that a failover ends.
+/// The outage of one user group in one failure.
 #[derive(Clone, Copy)]
-struct FailoverOutage<'a> {
+struct Outage<'a> {
     /// The index of its row in [`Report::rows`].
     row_index: usize,
     /// The critical path of its recovery.
     path: &'a Bottleneck,
 }
 
-/// Returns the longest outage of a user group that a failover ends, or the first of several equal ones.
-fn longest_failover(report: &Report) -> Option<FailoverOutage<'_>> {
-    let mut longest: Option<FailoverOutage> = None;
-    for (row_index, row) in report.rows.iter().enumerate() {
+/// Returns the longest outage in each failure, or the first of several equal ones. It leaves out a failure whose
+/// longest outage never ends, or is its failback.
+fn longest_outages(report: &Report) -> Vec<Outage<'_>> {
+    let mut by_failure: BTreeMap<&str, Outage> = BTreeMap::new();
+    for (row_index, row) in report.rows.iter().enumerate().filter(|(_, row)| row.feature.is_none()) {
         let Some(path) = row.bottleneck.as_deref() else { continue };
-        if row.feature.is_some() || !path.duration().is_normal() {
-            continue;
-        }
-        let is_longer = longest.is_none_or(|longest| path.duration() > longest.path.duration());
-        if is_longer && is_failover(path, &row.when, report) {
-            longest = Some(FailoverOutage { row_index, path });
+        let outage = Outage { row_index, path };
+        let longest = by_failure.entry(&row.when).or_insert(outage);
+        if path.duration() > longest.path.duration() {
+            *longest = outage;
         }
     }
-    longest
-}
-
-/// Whether a critical path is that of a failover. It is not if it waits for a repair, a restore or the like, belongs to
-/// a scripted incident, or is the failback after the repair.
-fn is_failover(path: &Bottleneck, failure_name: &str, report: &Report) -> bool {
-    use WaitKind::{Demand, Maintenance, NextEvent, Repair, Restore, SparePart};
-    if [Repair, SparePart, Restore, Demand, Maintenance, NextEvent].into_iter().any(|kind| path.awaits(kind)) {
-        return false;
+    by_failure.retain(|_, outage| outage.path.duration().is_normal());
+    for load in &report.redistribution {
+        let Some(outage) = by_failure.get(load.when.as_str()) else { continue };
+        let (start, ..) = outage.path.waits[0];
+        if load.repaired_at.is_some_and(|repaired_at| repaired_at > 0.0 && start >= repaired_at) {
+            by_failure.remove(load.when.as_str());
+        }
     }
-    let is_scripted =
-        report.losses.iter().any(|failure| failure.name == failure_name && failure.kind == Kind::Incident);
-    let redistribution = report.redistribution.iter().find(|redistribution| redistribution.when == failure_name);
-    let repaired_at = redistribution.and_then(|redistribution| redistribution.repaired_at);
-    let (start, ..) = path.waits[0];
-    let is_failback = repaired_at.is_some_and(|repaired_at| repaired_at > 0.0 && start >= repaired_at);
-    !is_scripted && !is_failback
+    by_failure.into_values().collect()
 }
 
 /// Builds the bases of the figures in one report.
@@ -161,8 +152,8 @@ impl<'a> BasisBuilder<'a> {
         Some(with_remainder(basis, *value))
     }
 
-    /// Returns the basis of a failover time, with a term for each wait on its critical path.
-    fn basis_of_failover(&mut self, path: &Bottleneck) -> Basis {
+    /// Returns the basis of an outage, with a term for each wait on its critical path.
+    fn basis_of_outage(&mut self, path: &Bottleneck) -> Basis {
         let mut basis = Basis::default();
         for (&(from, to, kind), key) in path.waits.iter().zip(&path.keys) {
             if to > from {

@@ -5,6 +5,7 @@
 mod accepted_overload;
 pub(crate) mod boundary;
 pub(crate) mod comparison;
+mod grid;
 pub(crate) mod optimization;
 pub(crate) mod recommendation;
 pub(crate) mod scorecards;

@@ -306,7 +306,7 @@ fn given_up(baseline: &Scorecard, design: &Scorecard, matters: f64) -> Vec<Strin
             losses.push(format!("demand {} → {} {unit}", count(before), count(after)));
         }
     }
-    for series in changed_series(baseline, design, matters, Judged::Worse) {
+    for series in worsened_series(baseline, design, matters) {
         if !is_load_of_standby(&series) {
             losses.push(change_text(&series));
         }
@@ -329,7 +329,7 @@ fn is_elsewhere(pool: &str, other: &str) -> bool {
 }
 
 /// Words the change in a series of two designs: `presence 7 min → 27 min of downtime a year`.
-pub(super) fn change_text(series: &Series) -> String {
+fn change_text(series: &Series) -> String {
     let [Some(before), Some(after)] = &series.points[..] else {
         unreachable!("only a figure that both designs have can change")
     };
@@ -347,12 +347,12 @@ pub(super) fn change_text(series: &Series) -> String {
     }
 }
 
-/// Returns the figures that a design changes in this direction. Annual figures come first, and then the largest ratio.
-pub(super) fn changed_series(baseline: &Scorecard, design: &Scorecard, matters: f64, direction: Judged) -> Vec<Series> {
+/// Returns the figures that a design makes worse. Annual figures come first, and then the largest ratio.
+fn worsened_series(baseline: &Scorecard, design: &Scorecard, matters: f64) -> Vec<Series> {
     /// The position of `design` in each series.
     const DESIGN: usize = 1;
     let pair = [baseline, design];
-    let has_changed = |series: &Series| series.change(DESIGN, matters) == direction;
+    let has_changed = |series: &Series| series.change(DESIGN, matters) == Judged::Worse;
     let mut changed = Series::all(&pair);
     changed.retain(has_changed);
     // The series above have only the worst user group. Add each other group whose downtime changes.

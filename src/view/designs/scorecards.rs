@@ -351,8 +351,7 @@ fn layout(
     layout: TableLayout,
 ) -> Table {
     debug_check!(columns.iter().all(|column| column.series.points.len() == designs.len()));
-    let has_expected_cost =
-        designs.iter().any(|design| cost(design.scorecard).is_some_and(|cost| cost.expected().is_some()));
+    let totals = costs(&Vec::from_iter(designs.iter().map(|design| design.scorecard)));
     let delays = commit_delay::cells(designs.iter().map(|design| design.scorecard));
     let mut head = vec![heading, "servers", "cost/year", "commit delay"];
     let offset = head.len();
@@ -366,22 +365,28 @@ fn layout(
     }
     for (number, TitledDesign { title, scorecard }) in designs.iter().enumerate() {
         let servers = scorecard.inventory.as_ref().map(|inventory| count(inventory.servers.into()));
-        // Without an annual estimate, the cost lacks that of downtime and data loss.
-        let bound = if has_expected_cost && scorecard.unavailability.is_none() && scorecard.data_risks.is_empty() {
-            "≥ "
-        } else {
-            ""
-        };
-        let total = cost(scorecard).map(|cost| format!("{bound}{}", cost.total_text()));
         let mut cells = vec![Cell::from(format!("  {}", terms::design(title)))];
         cells.push(servers.unwrap_or_default().into());
-        cells.push(total.unwrap_or_default().into());
+        cells.push(totals[number].clone().into());
         cells.push(delays[number].clone().into());
         cells.extend(columns.iter().map(|column| column.cell(number, matters, layout)));
         cells.push(verdict(scorecard));
         table.row(cells);
     }
     table
+}
+
+/// Words the annual cost of each design. It is empty for a design without prices.
+pub(super) fn costs(designs: &[&Scorecard]) -> Vec<String> {
+    let has_expected_cost = designs.iter().any(|design| cost(design).is_some_and(|cost| cost.expected().is_some()));
+    let mut texts = Vec::new();
+    for design in designs {
+        // Without an annual estimate, the cost lacks that of downtime and data loss.
+        let is_bound = has_expected_cost && design.unavailability.is_none() && design.data_risks.is_empty();
+        let bound = if is_bound { "≥ " } else { "" };
+        texts.push(cost(design).map_or_default(|cost| format!("{bound}{}", cost.total_text())));
+    }
+    texts
 }
 
 pub(crate) fn cost(scorecard: &Scorecard) -> Option<&Cost> {

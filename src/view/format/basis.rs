@@ -9,14 +9,16 @@ use hadr_core::phrase::{one_line, some_of};
 use hadr_core::seconds::YEAR;
 use hadr_results::figure::amount::{percent, time};
 use hadr_results::figure::basis::{AssumedKind, AssumedPart, Basis, NamedTime, Profile};
-use hadr_results::{Held, Metric, Report, Row, Verdict};
+use hadr_results::{Metric, Report, Row, Verdict};
 
 /// The most terms of a time that are named.
 const TERMS: usize = 7;
 /// The most kinds of failure, or keys, that a sum names.
 const NAMED: usize = 3;
 /// The share of a figure from which an assumed part is worth naming.
-const NOTABLE: f64 = 0.1;
+pub(crate) const NOTABLE: f64 = 0.1;
+/// The share above which an assumed part makes up most of its figure.
+pub(crate) const MOST: f64 = 0.5;
 /// An amount below this share of an annual figure is left out, since the estimate is far less precise.
 const NEGLIGIBLE: f64 = 0.005;
 
@@ -27,13 +29,6 @@ pub(crate) enum Keys {
     Inline,
     /// A separate list has the keys.
     Listed,
-}
-
-/// The longest outage that a failover ends.
-pub(crate) struct LongestFailover<'a> {
-    /// The row of its recovery time.
-    pub recovery: &'a Row,
-    pub basis: &'a Basis,
 }
 
 /// A term of a sum, in words.
@@ -70,21 +65,15 @@ pub(crate) fn of_verdict(report: &Report, verdict: &Verdict, keys: Keys) -> Opti
     })
 }
 
-/// Whether an objective is met, and its whole time is one assumed term.
-pub(crate) fn passes_on_one_default(verdict: &Verdict) -> bool {
+/// Whether the whole time of an objective is one assumed term.
+pub(crate) fn is_one_default(verdict: &Verdict) -> bool {
     let terms = verdict.basis.as_ref().map(|basis| &basis.terms[..]);
-    verdict.verdict == Held::Met && matches!(terms, Some([NamedTime { assumed_key: Some(_), .. }]))
+    matches!(terms, Some([NamedTime { assumed_key: Some(_), .. }]))
 }
 
 /// Words the annual downtime of a user group or a feature as a sum. `row` must be in elapsed time.
 pub(crate) fn of_downtime(row: &Row) -> Option<String> {
     Some(annual_sum(row.basis.as_deref()?, &|value| time(value * YEAR)))
-}
-
-/// Finds the longest outage that a failover ends. Results saved before 0.12 have none.
-pub(crate) fn longest_failover(report: &Report) -> Option<LongestFailover<'_>> {
-    let mut recoveries = report.rows.iter().filter(|row| row.metric == Metric::TimeToRecover);
-    recoveries.find_map(|recovery| Some(LongestFailover { recovery, basis: recovery.basis.as_deref()? }))
 }
 
 /// Words a time as the sum of its terms. If there are many terms, the shortest are added up. If `verdict` is given,
@@ -126,27 +115,37 @@ fn mark(term: &NamedTime, basis: &Basis, verdict: Option<&Verdict>) -> String {
         return String::new();
     };
     let word = if part.is_guess { "guessed" } else { "default" };
-    if verdict.is_some() && matters(part, basis, verdict) {
+    if verdict.is_some() && matters(part, basis, verdict, NOTABLE) {
         format!(" ({word}: {})", part.key)
     } else {
         format!(" ({word})")
     }
 }
 
-/// Whether an assumed time makes up a tenth of its figure, or could change the verdict if it were doubled or zero.
-fn matters(part: &AssumedPart, basis: &Basis, verdict: Option<&Verdict>) -> bool {
-    let could_turn =
-        |verdict: &Verdict| part.value > (verdict.limit - verdict.value).abs() || verdict.verdict == Held::Undecided;
-    part.value >= NOTABLE * basis.total() || verdict.is_some_and(could_turn)
+/// Whether an assumed time makes up `least_share` of its figure, or could change the verdict if it were doubled or
+/// zero.
+fn matters(part: &AssumedPart, basis: &Basis, verdict: Option<&Verdict>, least_share: f64) -> bool {
+    part.value >= least_share * basis.total() || verdict.is_some_and(|verdict| could_reverse(part.value, verdict))
 }
 
-/// Lists each assumed time that [`matters`] to one of the `objectives` or to the longest failover. Each line is a pair
-/// of a description and a key. Times that one profile sets in one entry share a line, with their common key.
-pub(crate) fn assumed_times(report: &Report, objectives: &[&Verdict]) -> Vec<[String; 2]> {
+/// Whether a part of a figure is larger than the distance of that figure from its limit.
+fn could_reverse(part: f64, verdict: &Verdict) -> bool {
+    part > (verdict.limit - verdict.value).abs()
+}
+
+/// Lists each assumed time that [`matters`] to one of the `objectives` or to an `outage` that none of them shows. Each
+/// line is a pair of a description and a key. Times that one profile sets in one entry share a line, with their common
+/// key.
+pub(crate) fn assumed_times(
+    report: &Report,
+    objectives: &[&Verdict],
+    outage: Option<&Basis>,
+    least_share: f64,
+) -> Vec<[String; 2]> {
     let mut groups: Vec<AssumedGroup> = Vec::new();
     let mut listed_keys: Vec<&str> = Vec::new();
-    for (basis, verdict) in bases_of_times(report, objectives) {
-        for part in basis.parts.iter().filter(|part| matters(part, basis, verdict)) {
+    for (basis, verdict) in bases_of_times(objectives, outage) {
+        for part in basis.parts.iter().filter(|part| matters(part, basis, verdict, least_share)) {
             let Some(term) = basis.terms.iter().find(|term| term.assumed_key.as_ref() == Some(&part.key)) else {
                 continue;
             };
@@ -163,9 +162,9 @@ pub(crate) fn assumed_times(report: &Report, objectives: &[&Verdict]) -> Vec<[St
     lines
 }
 
-/// Returns the basis and the verdict of each objective that is not annual. The basis of the longest failover follows,
+/// Returns the basis and the verdict of each objective that is not annual. That of the `outage` follows,
 /// without a verdict.
-fn bases_of_times<'a>(report: &'a Report, objectives: &[&'a Verdict]) -> Vec<(&'a Basis, Option<&'a Verdict>)> {
+fn bases_of_times<'a>(objectives: &[&'a Verdict], outage: Option<&'a Basis>) -> Vec<(&'a Basis, Option<&'a Verdict>)> {
     let mut bases = Vec::new();
     for &verdict in objectives {
         if !verdict.is_annual()
@@ -174,9 +173,7 @@ fn bases_of_times<'a>(report: &'a Report, objectives: &[&'a Verdict]) -> Vec<(&'
             bases.push((basis, Some(verdict)));
         }
     }
-    if let Some(failover) = longest_failover(report) {
-        bases.push((failover.basis, None));
-    }
+    bases.extend(outage.map(|basis| (basis, None)));
     bases
 }
 
@@ -207,25 +204,50 @@ fn origin(part: &AssumedPart) -> String {
     }
 }
 
-/// Describes the assumed failure rates that make up at least a tenth of any of these annual figures. Returns the
-/// description and the keys of the rates, or `None` if there are no such rates.
-pub(crate) fn assumed_rates(bases: &[&Basis]) -> Option<[String; 2]> {
+/// Describes the assumed failure rates that make up `least_share` of the figure of an annual objective or of the
+/// `unjudged` downtime, or that could reverse a verdict. Returns the description and the keys of the rates, or `None`
+/// if there are no such rates.
+pub(crate) fn assumed_rates(
+    objectives: &[&Verdict],
+    unjudged: Option<&Basis>,
+    least_share: f64,
+) -> Option<[String; 2]> {
+    let mut bases = Vec::new();
+    for &verdict in objectives.iter().filter(|verdict| verdict.is_annual()) {
+        bases.extend(verdict.basis.as_ref().map(|basis| (basis, Some(verdict))));
+    }
+    bases.extend(unjudged.map(|basis| (basis, None)));
+
     let mut kinds = Vec::new();
     let mut keys: Vec<&str> = Vec::new();
-    for basis in bases {
-        for (kind, _) in by_kind(basis).into_iter().filter(|(_, value)| *value >= NOTABLE * basis.total()) {
-            if !kinds.contains(&kind) {
-                kinds.push(kind);
-                keys.extend(basis.parts.iter().find(|part| part.kind == kind).map(|part| &*part.key));
+    let mut least_named_share = 1.0_f64;
+    for (basis, verdict) in bases {
+        let mut named = 0.0;
+        for (kind, value) in by_kind(basis) {
+            // Several kinds can make up that share together, and the largest of them are then named.
+            let is_needed = named < least_share * basis.total() && basis.assumed >= least_share * basis.total();
+            let is_large = value >= least_share * basis.total();
+            if is_needed || is_large || verdict.is_some_and(|verdict| could_reverse(value, verdict)) {
+                named += value;
+                if !kinds.contains(&kind) {
+                    kinds.push(kind);
+                    keys.extend(basis.parts.iter().find(|part| part.kind == kind).map(|part| &*part.key));
+                }
             }
         }
+        least_named_share = least_named_share.min(named / basis.total());
     }
     if kinds.is_empty() {
         return None;
     }
     let names = Vec::from_iter(kinds.into_iter().map(kind_name)).join(", ");
-    let least_assumed_share = bases.iter().map(|basis| basis.assumed / basis.total()).fold(1.0, f64::min);
-    let extent = if least_assumed_share > 1.0 - NOTABLE { "the annual figures" } else { "part of the annual figures" };
+    let extent = if least_named_share > 1.0 - NOTABLE {
+        "the annual figures"
+    } else if least_named_share >= MOST {
+        "most of the annual figures"
+    } else {
+        "part of the annual figures"
+    };
     Some([format!("{names}, which make up {extent}"), keys.join(", ")])
 }
 

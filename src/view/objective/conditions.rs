@@ -54,6 +54,14 @@ impl<'a> Conditions<'a> {
         Self { report, is_estate, is_for_slide: false, groups }
     }
 
+    /// Leaves out the open questions that have replies, for a view that shows those as tables.
+    pub fn omit_asked_questions(&mut self) {
+        for group in self.groups.iter_mut().filter(|group| group.is_open) {
+            group.conditions.retain(|condition| condition.question.is_none());
+        }
+        self.groups.retain(|group| !group.conditions.is_empty());
+    }
+
     /// Returns the clauses of the conditions that only this objective has.
     pub fn only_of(&self, objective: &Verdict) -> Vec<String> {
         if self.is_estate {

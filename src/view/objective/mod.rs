@@ -11,6 +11,7 @@ pub(crate) mod explanation;
 pub(crate) mod findings;
 mod notes;
 pub(crate) mod objectives;
+pub(crate) mod open_questions;
 pub(crate) mod questions;
 pub mod reason;
 pub(crate) mod reason_lines;

@@ -93,7 +93,9 @@ pub(super) fn with_notes(
     texts.extend(covered_incident(report, objective, selection));
     texts.extend(failure_in_maintenance(report, objective, selection));
     texts.extend(decisive_assumptions(report, objective, selection));
-    texts.extend(sampling_error(objective));
+    if selection != RemarkSelection::Essential || objective.verdict == Held::Undecided {
+        texts.extend(sampling_error(objective));
+    }
     texts
 }
 

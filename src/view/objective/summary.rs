@@ -5,6 +5,7 @@
 
 use super::conditions::Conditions;
 use super::estate::Estate;
+use super::open_questions::{self, AskedQuestion};
 use super::remarks::{self, Doubted, SummaryNote};
 use super::selection::RemarkSelection;
 use crate::annual::year;
@@ -16,7 +17,6 @@ use hadr_core::lists::distinct;
 use hadr_core::phrase::{plural, some_of};
 use hadr_results::effect::{FailureSummary, summarize_failures};
 use hadr_results::estate::{is_estate, named_services};
-use hadr_results::figure::basis::Basis;
 use hadr_results::{Held, Metric, Report, Verdict};
 
 /// The verdicts of a design with all that qualifies them, and its failures.
@@ -28,6 +28,8 @@ pub(crate) struct Summary<'a> {
     /// The objectives, the most urgent first. Misses on stated values precede misses on guessed values. Among equal
     /// verdicts, the figure that is highest for its limit comes first.
     pub objectives: Vec<Judgment<'a>>,
+    /// The open questions that the view shows as tables. They are then not among the caveats or the notes.
+    pub questions: Vec<AskedQuestion<'a>>,
     /// The notes that qualify the overall verdict, and belong to no single objective.
     pub notes: Vec<SummaryNote>,
     /// A sentence on what the highest annual downtime is made of, or `None` if an objective already has such a basis.
@@ -38,6 +40,7 @@ pub(crate) struct Summary<'a> {
     pub failures: Vec<FailureSummary<'a>>,
     /// The name of the failure that decides the verdict.
     deciding: Option<&'a str>,
+    selection: RemarkSelection,
 }
 
 /// The overall verdict on a design.
@@ -70,25 +73,44 @@ impl<'a> Summary<'a> {
 
     /// Summarizes a report with only the selected remarks.
     pub fn with(report: &'a Report, selection: RemarkSelection) -> Self {
+        Self::new(report, selection, Vec::new())
+    }
+
+    /// Summarizes a report for a view that shows [`Self::questions`].
+    pub fn with_questions(report: &'a Report, selection: RemarkSelection) -> Self {
+        Self::new(report, selection, open_questions::of_design(report, &in_order_of_urgency(report)))
+    }
+
+    fn new(report: &'a Report, selection: RemarkSelection, questions: Vec<AskedQuestion<'a>>) -> Self {
         let objectives = in_order_of_urgency(report);
         let mut conditions = Conditions::of(report, &objectives);
+        if !questions.is_empty() {
+            conditions.omit_asked_questions();
+        }
+        // The summary of a run is so short that its questions need no mention in the headline.
+        let mut headline = Headline::of(report);
+        if questions.is_empty() || selection != RemarkSelection::Essential {
+            headline.name_open_questions(report);
+        }
         conditions.is_for_slide = selection == RemarkSelection::Slide;
         let failures = summarize_failures(report);
         let estate = is_estate(report).then(|| Estate::new(report, &objectives, selection));
         let has_annual_basis =
             objectives.iter().any(|objective| objective.metric == Metric::Unavailability && objective.basis.is_some());
         Self {
-            headline: estate.as_ref().map_or_else(|| Headline::of(report), Headline::of_estate),
+            headline: estate.as_ref().map_or(headline, Headline::of_estate),
             estate,
             objectives: objectives
                 .iter()
                 .map(|objective| Judgment::new(report, objective, &conditions, selection))
                 .collect(),
+            questions,
             notes: remarks::of_design(report, &conditions, selection),
             downtime_basis: if has_annual_basis { None } else { year::basis_of_first(report) },
             downtime_doubts: remarks::doubts(report, Doubted::AnnualDowntime, selection),
             deciding: deciding::failure(report, &failures),
             failures,
+            selection,
         }
     }
 
@@ -115,20 +137,28 @@ impl<'a> Summary<'a> {
         if self.estate.is_some() { None } else { Effects::new(report, &self.failures).table(rest) }
     }
 
-    /// Lists the defaults that make up a tenth of a figure or could reverse a verdict. Each line is a pair of a
-    /// description and the keys that set those values.
+    /// Lists the defaults that could reverse a verdict, or make up a tenth of a figure. In the summary of a run, they
+    /// must make up most of it. Each line is a pair of a description and the keys that set those values.
     pub fn not_from_file(&self, report: &Report) -> Vec<[String; 2]> {
-        let objectives: Vec<&Verdict> = self.objectives.iter().map(|judgment| judgment.objective).collect();
-        let mut annual: Vec<&Basis> = objectives
-            .iter()
-            .filter(|objective| objective.is_annual())
-            .filter_map(|objective| objective.basis.as_ref())
-            .collect();
-        annual.extend(year::worst_unjudged(report).and_then(|line| report.elapsed(line.row).basis.as_deref()));
-
-        let mut lines = basis::assumed_times(report, &objectives);
-        lines.extend(basis::assumed_rates(&annual));
+        let downtime = year::worst_unjudged(report).and_then(|line| report.elapsed(line.row).basis.as_deref());
+        let mut lines = self.assumed_times(report);
+        lines.extend(basis::assumed_rates(&self.verdicts(), downtime, self.notable_share()));
         lines
+    }
+
+    /// Returns those lines of [`Self::not_from_file`] that are about times.
+    pub fn assumed_times(&self, report: &Report) -> Vec<[String; 2]> {
+        let outage = Effects::new(report, &self.failures).first_outage().and_then(|row| row.basis.as_deref());
+        basis::assumed_times(report, &self.verdicts(), outage, self.notable_share())
+    }
+
+    fn verdicts(&self) -> Vec<&'a Verdict> {
+        self.objectives.iter().map(|judgment| judgment.objective).collect()
+    }
+
+    /// Returns the share of a figure from which a default is listed.
+    fn notable_share(&self) -> f64 {
+        if self.selection == RemarkSelection::Essential { basis::MOST } else { basis::NOTABLE }
     }
 
     pub fn deciding_failure(&self) -> Option<&FailureSummary<'a>> {
@@ -144,11 +174,18 @@ impl<'a> Judgment<'a> {
         let basis = match selection {
             RemarkSelection::All => basis::of_verdict(report, objective, basis::Keys::Inline),
             // The section "Not from your file" already has the same words, together with the key.
-            RemarkSelection::Essential if basis::passes_on_one_default(objective) => None,
+            RemarkSelection::Essential if basis::is_one_default(objective) => None,
+            RemarkSelection::Essential if has_terms_in_reason(objective) => None,
             _ => basis::of_verdict(report, objective, basis::Keys::Listed),
         };
         Self { objective, basis, caveats, own_conditions }
     }
+}
+
+/// Whether the reason for a miss names all terms of its figure, as it does for a data loss and for a single wait.
+fn has_terms_in_reason(objective: &Verdict) -> bool {
+    let has_one_term = objective.basis.as_ref().is_some_and(|basis| basis.terms.len() == 1);
+    objective.has_miss() && objective.reason.is_some() && (has_one_term || objective.metric == Metric::DataLost)
 }
 
 /// Returns the objectives in the order of [`Summary::objectives`].
@@ -202,12 +239,16 @@ impl Headline {
         for open in [Held::Undecided, Held::Untested].into_iter().filter(|held| count(*held) > 0) {
             tally += &format!(", {} {}", count(open), terms::verdict_word(open).to_lowercase());
         }
+        Self { verdict, tally, word: terms::verdict }
+    }
+
+    /// Appends the topics of the open questions, if they decide the verdict.
+    fn name_open_questions(&mut self, report: &Report) {
         let questions = report.objectives.iter().flat_map(Verdict::open_questions);
         let topics = distinct(questions.map(|question| report.titled(&question.topic_or_key())));
-        if verdict == Some(Held::Undecided) && !topics.is_empty() {
-            tally += &format!("; open: {}", some_of(topics, 2));
+        if self.verdict == Some(Held::Undecided) && !topics.is_empty() {
+            self.tally += &format!("; open: {}", some_of(topics, 2));
         }
-        Self { verdict, tally, word: terms::verdict }
     }
 
     /// Words the headline: `FAIL: 1 of 3 objectives missed, 1 untested`.

@@ -5,6 +5,8 @@
 
 use super::estate::Estate;
 use super::objectives::{self, endless, has_saturated_link, violations, worst_case};
+use super::open_questions::AskedQuestion;
+use super::selection::RemarkSelection;
 use super::summary::{Judgment, Summary};
 use super::{applications, questions, reason_lines};
 use crate::failure::scope;
@@ -27,9 +29,22 @@ impl TextStyle {
     /// Renders the objectives for a screen that has no table of failures. Footnotes then say how often the failures
     /// that miss an objective occur.
     pub fn verdict(self, report: &Report) -> String {
-        let summary = Summary::of(report);
+        let summary = Summary::with_questions(report, RemarkSelection::All);
         let notes = Vec::from_iter(objectives::frequencies(report).map(|clause| sentence(&clause)));
-        self.headline(report, &summary, None) + &self.objectives(report, &summary, &notes)
+        self.headline(report, &summary, None)
+            + &self.objectives(report, &summary, &notes)
+            + &self.open_questions(report, &summary.questions)
+    }
+
+    /// Renders each question with its table, after a blank line.
+    pub(crate) fn open_questions(self, report: &Report, questions: &[AskedQuestion]) -> String {
+        let mut text = String::new();
+        for question in questions {
+            text += "\n";
+            text += &self.paragraph(Ink::Heading, &question.heading(report), 2);
+            text += &self.table(&question.table(report, self.width));
+        }
+        text
     }
 
     /// Renders the headline, followed by the sentence `more` and by what the import of a list could not read.
@@ -98,13 +113,14 @@ fn table(report: &Report, judgments: &[Judgment]) -> Table {
     // judgment, which has the worst verdict, comes first.
     let (first, second): (Vec<&Judgment>, Vec<&Judgment>) =
         judgments.iter().partition(|judgment| judgment.objective.is_annual() == judgments[0].objective.is_annual());
-    let mut table = Table::text(&["", "OBJECTIVES", "", &statistic(report, &first), "limit"]).with_figures(3..5);
+    let mut heading = ResultHeading::of(report, &first);
+    let mut table = Table::text(&["", "OBJECTIVES", "", &heading.text, "limit"]).with_figures(3..5);
     for (position, judgment) in first.iter().chain(&second).enumerate() {
         if position == first.len() {
-            let heading = Cell::new(statistic(report, &second), Ink::Heading);
-            table.row(vec![Cell::default(), Cell::default(), Cell::default(), heading]);
+            heading = ResultHeading::of(report, &second);
+            table.row(vec![Cell::default(), Cell::default(), Cell::default(), Cell::new(&heading.text, Ink::Heading)]);
         }
-        table.row(objective_row(report, judgment.objective));
+        table.row(objective_row(report, judgment.objective, &heading));
         add_explanation(&mut table, report, judgment, &shared, &below_name);
     }
     for SharedCaveat { clause, passes } in &shared {
@@ -115,9 +131,12 @@ fn table(report: &Report, judgments: &[Judgment]) -> Table {
     table
 }
 
-fn objective_row(report: &Report, objective: &Verdict) -> Vec<Cell> {
+fn objective_row(report: &Report, objective: &Verdict, heading: &ResultHeading) -> Vec<Cell> {
     let (word, ink) = terms::verdict(objective.verdict);
-    let ObjectiveCells { measure, mut result, limit } = figures(report, objective);
+    let ObjectiveCells { mut measure, mut result, limit } = figures(report, objective);
+    if is_mean(objective) && !heading.is_of_means {
+        measure += " (mean)";
+    }
     if objective.verdict == Held::Untested {
         result.clear();
     }
@@ -183,18 +202,40 @@ fn shared_caveats<'a>(objectives: &'a [Judgment]) -> Vec<SharedCaveat<'a>> {
     shared
 }
 
-/// Returns the heading of the results, such as `95th percentile`. Either all these objectives are annual, or none is.
-fn statistic(report: &Report, judgments: &[&Judgment]) -> String {
-    if judgments[0].objective.is_annual() {
-        // Each user group has one row with its count.
-        let has_several_groups = report.rows.iter().filter(|row| row.metric == Metric::Count).count() > 1;
-        return if has_several_groups { "worst user group" } else { "annual mean" }.into();
+/// The heading of the results of some objectives, such as `95th percentile`.
+struct ResultHeading {
+    text: String,
+    /// Whether it says that the recovery times below it are means.
+    is_of_means: bool,
+}
+
+impl ResultHeading {
+    /// Chooses the heading. Either all these objectives are annual, or none is.
+    fn of(report: &Report, judgments: &[&Judgment]) -> Self {
+        let verdicts = Vec::from_iter(judgments.iter().map(|judgment| judgment.objective));
+        if verdicts[0].is_annual() {
+            // Each user group has one row with its count.
+            let has_several_groups = report.rows.iter().filter(|row| row.metric == Metric::Count).count() > 1;
+            let text = if has_several_groups { "worst user group" } else { "annual mean" };
+            return Self { text: text.into(), is_of_means: false };
+        }
+        if objectives::statistic(report).is_none() && verdicts.iter().any(|objective| is_mean(objective)) {
+            return Self { text: "with mean times".into(), is_of_means: true };
+        }
+        let mut percentiles = verdicts.iter().filter_map(|objective| reason_lines::judged_percentile(objective));
+        let text = match percentiles.next() {
+            Some(first) if objectives::statistic(report).is_some() && percentiles.all(|other| other == first) => first,
+            _ => "result".into(),
+        };
+        Self { text, is_of_means: false }
     }
-    let mut percentiles = judgments.iter().filter_map(|judgment| reason_lines::judged_percentile(judgment.objective));
-    match percentiles.next() {
-        Some(first) if objectives::statistic(report).is_some() && percentiles.all(|other| other == first) => first,
-        _ => "result".into(),
-    }
+}
+
+/// Whether the figure is a recovery time from the trial with mean times, for lack of random trials.
+fn is_mean(objective: &Verdict) -> bool {
+    objective.metric == Metric::TimeToRecover
+        && objective.value.is_normal()
+        && objective.worst_case().is_some_and(|case| case.trials == 0)
 }
 
 fn figures(report: &Report, objective: &Verdict) -> ObjectiveCells {
@@ -237,7 +278,9 @@ fn figures(report: &Report, objective: &Verdict) -> ObjectiveCells {
 
 /// Returns the sentences on why an objective is missed, or may be.
 pub(crate) fn reason(report: &Report, objective: &Verdict) -> Vec<String> {
-    if !matches!(objective.verdict, Held::Missed | Held::Undecided) {
+    // An open question on a figure within its limit has its own worst case.
+    let is_only_questioned = objective.open_questions().next().is_some() && objective.value <= objective.limit;
+    if !matches!(objective.verdict, Held::Missed | Held::Undecided) || is_only_questioned {
         return Vec::new();
     }
     let mut sentences = Vec::new();

@@ -20,6 +20,7 @@ use crate::format::block::{Block, Detail};
 use crate::format::table::Ink;
 use crate::format::terms;
 use crate::objective::reason;
+use crate::objective::selection::RemarkSelection;
 use crate::objective::summary::Summary;
 use crate::studies::{calibration, capacity, sensitivity, stress};
 use crate::summary::title;
@@ -74,7 +75,7 @@ pub(super) enum Extent {
 
 impl Outline {
     pub fn new(report: &Report, detail: Detail, extent: Extent) -> Self {
-        let summary = Summary::of(report);
+        let summary = Summary::with_questions(report, RemarkSelection::All);
         let mut outline = Self {
             title: title::heading(report),
             overrides: terms::overrides(report),

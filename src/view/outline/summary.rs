@@ -2,14 +2,16 @@
 //!
 //! A report on many applications, called an estate, also gets a table of those applications and its open questions.
 
-use super::{conclusion, risks};
+use super::{conclusion, has_own_study, is_run, risks, sensitivity_of};
 use crate::annual::{data_risk, outages, sampling, year};
 use crate::designs::recommendation::{recommendation, tradeoff};
+use crate::designs::variants;
 use crate::failure::alike::fold_places;
 use crate::failure::timeline::impact_sentence;
 use crate::format::block::{Block, Detail, Setting};
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
+use crate::objective::open_questions::AskedQuestion;
 use crate::objective::summary::{Judgment, Summary};
 use crate::objective::{applications, objectives, questions};
 use crate::studies::capacity;
@@ -31,7 +33,8 @@ const NAMES: usize = 5;
 const FINDINGS: usize = 3;
 const ASSUMPTIONS: usize = 6;
 
-/// Returns the blocks with which a document opens: the verdict, what qualifies it, the objectives and the failures.
+/// Returns the blocks with which a document opens: the verdict, what qualifies it, the objectives, the failures,
+/// the designs and the open questions.
 pub(crate) fn opening(report: &Report, summary: &Summary, detail: Detail) -> Vec<Block> {
     let mut blocks = capacity_result(report);
     for text in [report.question.clone(), applications::sites(report), inventory(report)].into_iter().flatten() {
@@ -67,7 +70,22 @@ pub(crate) fn opening(report: &Report, summary: &Summary, detail: Detail) -> Vec
         blocks.push(Block::Table(objective_table(report, &listed)));
     }
     blocks.extend(summary.effects(report, ALL_FAILURES).map(Block::Table));
+    blocks.extend(design_grid(report).map(Block::Table));
+    for question in summary.questions.iter().chain(&questions_of_variants(report, summary)) {
+        blocks.extend(question.blocks(report));
+    }
     blocks
+}
+
+/// Returns the grid of the designs, if the report compares a few named ones and has no study of its own.
+pub(crate) fn design_grid(report: &Report) -> Option<Table> {
+    let is_sensitivity = report.comparison.as_ref().and_then(sensitivity_of).is_some();
+    if has_own_study(report) || is_sensitivity { None } else { variants::whole_grid(report) }
+}
+
+/// Returns the open questions that only the variants of a run have.
+pub(crate) fn questions_of_variants<'a>(report: &'a Report, summary: &Summary) -> Vec<AskedQuestion<'a>> {
+    if is_run(report) { variants::open_questions(report, &summary.questions) } else { Vec::new() }
 }
 
 fn objective_table(report: &Report, judgments: &[Judgment]) -> Table {
@@ -124,8 +142,8 @@ pub fn limitations(report: &Report, summary: &Summary) -> Vec<Block> {
     for note in &summary.notes {
         blocks.push(Block::Verdict { ink: Ink::Doubtful, headline: String::new(), detail: note.text.clone() });
     }
-    for (ink, warning) in reliability_warnings(report) {
-        blocks.push(Block::Verdict { ink, headline: String::new(), detail: warning });
+    for warning in reliability_warnings(report) {
+        blocks.push(Block::Verdict { ink: warning.ink, headline: String::new(), detail: warning.text });
     }
     blocks
 }

@@ -1,7 +1,7 @@
 //! The top of the first screen: what each failure does, beside the chart of the one that matters most.
 
 use super::pictures;
-use crate::failure::effects::Effects;
+use crate::failure::effects::{EffectRow, Effects};
 use crate::format::block::Picture;
 use crate::format::markup::Backticks;
 use crate::objective::summary::Summary;
@@ -19,7 +19,7 @@ pub(super) fn panels(report: &Report, summary: &Summary, backticks: Backticks) -
     // The table is already formatted, so its rows are built again to find the charted one.
     let effects = Effects::new(report, &summary.failures);
     let charted_row = match charted_failure {
-        Some(name) if has_chart => effects.shown().position(|row| row.includes(name)),
+        Some(name) if has_chart => effects.shown().find(|row| row.includes(name)).map(EffectRow::when),
         _ => None,
     };
     html! {

@@ -3,27 +3,26 @@
 use super::bars::{badge, gauge, share_of_limit};
 use super::{applications, impact, pictures};
 use crate::annual::{outages, sampling};
-use crate::designs::scorecards;
 use crate::designs::sweep::swept_values;
 use crate::failure::effects::Effects;
 use crate::format::basis::{self, Keys};
 use crate::format::block::Block;
 use crate::format::markup::Backticks;
-use crate::format::table::Ink;
+use crate::format::table::Table;
 use crate::format::terms;
 use crate::objective::applications::sites;
+use crate::objective::open_questions::AskedQuestion;
+use crate::objective::selection::RemarkSelection;
 use crate::objective::summary::{Judgment, Summary};
 use crate::objective::{objectives, verdicts};
-use crate::outline::{conclusion, has_own_study, is_run, summary};
+use crate::outline::{conclusion, is_run, summary};
 use crate::summary::title;
 use hadr_core::numerals::number;
 use hadr_core::phrase::{one_line, plural};
 use hadr_results::estate::{is_estate, unread};
-use hadr_results::{Comparison, Held, Metric, Report, Scorecard, Verdict};
+use hadr_results::{Held, Metric, Report, Verdict};
 use maud::{Html, html};
 
-/// More designs than this get a chart instead of a row each.
-const DESIGNS: usize = 8;
 /// More rows than this fill the column of the objectives, so the downtime goes to the other.
 const FULL_COLUMN: usize = 8;
 /// The height of a missed objective with its reason, in rows.
@@ -33,7 +32,7 @@ const SHORT_LIST: usize = 5;
 
 /// Renders the first screen. `blocks` writes the statements that it shares with the other formats.
 pub(super) fn first_screen(report: &Report, backticks: Backticks, blocks: impl Fn(&[Block]) -> Html) -> Html {
-    let summary = Summary::of(report);
+    let summary = Summary::with_questions(report, RemarkSelection::All);
     let status = summary.headline.verdict.map(summary.headline.word);
     let headline = conclusion::of_stress(report).unwrap_or_else(|| tally(report, &summary));
     let design = swept_values(report).map(|values| format!("This design: {values}"));
@@ -70,10 +69,11 @@ fn tally(report: &Report, summary: &Summary) -> String {
 
 /// Renders the panels, in rows of two columns. `choice` says which of several designs to take.
 fn answers(report: &Report, summary: &Summary, choice: &Html, backticks: Backticks) -> Html {
-    let comparison = report.comparison.as_ref().filter(|comparison| has_row_for_each(report, comparison));
-    let designs = comparison.map(|comparison| designs(report, comparison, choice, backticks));
-    let chart = if designs.is_some() { pictures::of_estate(report) } else { pictures::of_study(report) };
-    let has_picture = designs.is_some() || chart.is_some();
+    let designs = summary::design_grid(report).map(|grid| designs(&grid, choice, backticks));
+    // Without objectives, the grid has no verdicts, and the chart shows best how the designs differ.
+    let has_verdicts = designs.is_some() && !report.objectives.is_empty();
+    let chart = if has_verdicts { pictures::of_estate(report) } else { pictures::of_study(report) };
+    let has_picture = chart.is_some();
 
     let listed = summary.listed(report);
     let misses = listed.iter().filter(|judgment| judgment.objective.verdict == Held::Missed).count();
@@ -83,7 +83,7 @@ fn answers(report: &Report, summary: &Summary, choice: &Html, backticks: Backtic
     let mut left = vec![verdicts];
     let mut right = Vec::new();
     right.extend(chart.map(|chart| html! { div.panel #picture { @if designs.is_none() { (choice) } (chart) } }));
-    right.extend(designs);
+    right.extend(summary.questions.iter().map(|asked| question(report, asked, backticks)));
     let has_downtime_panel = !report.is_list_without_rates() || !report.downtime().is_empty();
     if has_downtime_panel {
         // The downtime goes below the objectives if a picture takes the right column, and the left one has room.
@@ -92,12 +92,23 @@ fn answers(report: &Report, summary: &Summary, choice: &Html, backticks: Backtic
     }
     right.push(not_from_file(report, summary));
     let judged = html! {
-        @if !has_picture { (choice) }
+        @if !has_picture && designs.is_none() { (choice) }
         div.answers { @for column in [left, right] { div { @for panel in column { (panel) } } } }
     };
     let effects = impact::panels(report, summary, backticks);
+    let compared = html! {
+        @if let Some(designs) = &designs {
+            div.answers {
+                div {
+                    (designs)
+                    @for asked in summary::questions_of_variants(report, summary) { (question(report, &asked, backticks)) }
+                }
+                div {}
+            }
+        }
+    };
     // Another study begins with the answer to its own question.
-    html! { @if is_run(report) { (effects) (judged) } @else { (judged) (effects) } }
+    html! { @if is_run(report) { (effects) (judged) (compared) } @else { (compared) (judged) (effects) } }
 }
 
 /// Renders the panel of objectives. A long list folds its plain passes.
@@ -187,46 +198,17 @@ fn not_from_file(report: &Report, summary: &Summary) -> Html {
     }
 }
 
-/// Whether the designs are few and named, and objectives decide between them. Any other study has a chart.
-fn has_row_for_each(report: &Report, comparison: &Comparison) -> bool {
-    let is_judged = |scorecard: &Scorecard| !scorecard.objectives.is_empty();
-    !has_own_study(report)
-        && comparison.designs.len() <= DESIGNS
-        && comparison.varies().is_empty()
-        && comparison.designs.iter().all(|design| design.scorecard.as_ref().is_some_and(is_judged))
-}
-
-/// Renders a design with its objective that has the least margin. Returns `None` for one without objectives.
-fn design_row(report: &Report, design: &hadr_results::Summary, backticks: Backticks) -> Option<Html> {
-    let scorecard = design.scorecard.as_ref()?;
-    let (word, ink) = scorecards::status(scorecard)?;
-    let tightest = scorecard.objectives.iter().min_by(|a, b| a.by_margin(b))?;
-    // The notes of this report belong to only one of the designs.
-    let mut text = format!("{}: {}", report.titled(&tightest.name), objectives::result(&Report::default(), tightest));
-    let share = share_of_limit(tightest);
-    let misses = scorecard.objectives.iter().filter(|objective| objective.verdict == Held::Missed).count();
-    if misses > 1 {
-        text += &format!("; it misses {}", plural(misses - 1, "more objective"));
-    }
-    text.extend(scorecards::overload(scorecard).map(|overload| format!("; it {overload}")));
-    Some(html! {
-        li.(ink.class()) {
-            (badge((word, ink)))
-            span.subject { b { (one_line(&scorecards::describe(&design.title, scorecard))) } }
-            (gauge(None, share))
-            p.(if ink == Ink::Good { "faint" } else { "reason" }) { (backticks.html(&text)) }
+/// Renders the panel of an open question.
+fn question(report: &Report, asked: &AskedQuestion, backticks: Backticks) -> Html {
+    html! {
+        div.panel.open-question {
+            p.doubtful { b { (backticks.html(&asked.heading(report))) } }
+            (asked.table(report, usize::MAX).html(backticks))
         }
-    })
+    }
 }
 
 /// Renders the panel of designs. `choice` says which to take.
-fn designs(report: &Report, comparison: &Comparison, choice: &Html, backticks: Backticks) -> Html {
-    let rows = comparison.designs.iter().filter_map(|design| design_row(report, design, backticks));
-    html! {
-        div.panel #answer {
-            h3 { "Designs" small { "each with its worst result against the limit" } }
-            (choice)
-            ol.rows { @for row in rows { (row) } }
-        }
-    }
+fn designs(grid: &Table, choice: &Html, backticks: Backticks) -> Html {
+    html! { div.panel #answer { (choice) (grid.html(backticks)) } }
 }

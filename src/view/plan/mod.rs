@@ -137,7 +137,7 @@ fn write(report: &Report, when: Option<&str>, drill: &[MeasuredStep], writer: Pl
     let preface = format!("{title}{sites}Times count from {origin} (h:mm:ss), until the end of each step.");
     parts.push(writer.paragraph(&preface));
     parts.extend(terms::overrides(report).map(|text| writer.paragraph(&text)));
-    parts.extend(reliability_warnings(report).map(|(_, text)| writer.paragraph(&text)));
+    parts.extend(reliability_warnings(report).iter().map(|warning| writer.paragraph(&warning.text)));
     let impact = impact_sentence(report, &summary);
     parts.push(if drill.is_empty() {
         writer.marked(&impact, BOLD)

@@ -1,7 +1,9 @@
-//! The summary of a run: the verdict, what each failure does, the objectives, what is not from the user's file, and the
-//! variants. The rest is left to `--full`, except what could change a verdict.
+//! The summary of a run, which has only what a reader acts on: the verdict, what each failure does, the objectives,
+//! their open questions, the assumptions that matter, and the variants. The rest is left to `--full`.
+//!
+//! A summary is a list of sections, with a blank line between them. An empty section takes no room.
 
-use crate::annual::{data_risk, sampling, year};
+use super::annual;
 use crate::designs::{comparison, variants};
 use crate::failure::effects::Effects;
 use crate::failure::load;
@@ -10,83 +12,117 @@ use crate::format::block::REST;
 use crate::format::style::TextStyle;
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms::{self, capitalized, sentence};
+use crate::objective::open_questions::AskedQuestion;
 use crate::objective::selection::RemarkSelection;
 use crate::objective::summary::Summary;
-use hadr_core::phrase::length;
+use hadr_core::phrase::{length, plural};
 use hadr_core::shell::shell_option;
 use hadr_results::effect::FailureSummary;
-use hadr_results::{Held, Report, SamplingSummary, Verdict};
+use hadr_results::{Comparison, Report, Verdict};
+
+/// The most open questions of variants that a summary shows.
+const VARIANT_QUESTIONS: usize = 3;
 
 impl TextStyle {
+    /// Renders the summary of a run.
     pub fn answer(self, report: &Report) -> String {
-        let summary = Summary::with(report, RemarkSelection::Essential);
+        let summary = Summary::with_questions(report, RemarkSelection::Essential);
         let mut sections = self.own_sections(report, &summary);
         if let Some(comparison) = &report.comparison {
-            let table = variants::table(report, comparison)
-                .unwrap_or_else(|| comparison::summary(report, comparison, self.width));
-            let (_, of_variants) = sampling::split_at_variants(report);
-            sections.push(self.table(&table) + &self.sampling_doubts(report, of_variants));
+            sections.push(self.variants(report, comparison, &summary.questions));
         }
-        let deciding = summary.deciding_failure().map(|deciding| &*deciding.failure.name);
-        sections.push(self.omitted_causes(report) + &self.hints(report, deciding));
+        sections.push(self.footer(report, &summary));
         joined(sections)
     }
 
-    /// The beginning of `answer`, which no variant changes.
+    /// Renders the beginning of [`Self::answer`], which no variant changes.
     #[doc(hidden)]
     pub fn answer_before_variants(self, report: &Report) -> String {
-        joined(self.own_sections(report, &Summary::with(report, RemarkSelection::Essential)))
+        joined(self.own_sections(report, &Summary::with_questions(report, RemarkSelection::Essential)))
     }
 
+    /// Returns the sections on the design of the report itself.
     fn own_sections(self, report: &Report, summary: &Summary) -> Vec<String> {
-        let deciding = summary.deciding_failure();
-        let mut objectives = self.objectives(report, summary, &annual_sentences(report));
-        objectives.extend(summary.brief_downtime_doubts("see --full").iter().map(|doubt| self.warning(doubt)));
-        objectives += &self.sampling_doubts(report, sampling::split_at_variants(report).0);
-
-        let mut sections = Vec::new();
+        let objectives = self.objectives(report, summary, &annual::unjudged_figures(report))
+            + &self.doubts_on_own_estimate(report, summary);
         if summary.estate.is_some() {
-            sections.push(self.title(report) + &self.headline(report, summary, None) + &objectives);
-            // A table of applications says already what the failure does to them.
-            if summary.listed(report).iter().any(|one| !one.objective.is_annual()) {
-                sections
-                    .extend(deciding.map(|failure| self.paragraph(Ink::Plain, &impact_sentence(report, failure), 2)));
-            }
-        } else {
-            let effects = Effects::new(report, &summary.failures);
-            sections.push(self.title(report) + &self.headline(report, summary, effects.single_points()));
-            let mut failures = effects.table(REST).map_or_default(|table| self.table(&table));
-            failures.extend(
-                deciding.and_then(|failure| takeover(report, failure)).map(|text| self.message(&format!("  {text}"))),
-            );
-            sections.extend([failures, objectives]);
-            sections.extend(not_from_file(report, summary).map(|table| self.table(&table)));
+            let opening = self.title(report) + &self.headline(report, summary, None) + &objectives;
+            return vec![opening, self.impact_on_estate(report, summary)];
         }
-        sections
+        let effects = Effects::new(report, &summary.failures);
+        let questions = self.open_questions(report, &summary.questions);
+        vec![
+            self.title(report) + &self.headline(report, summary, effects.single_points()),
+            self.effects(report, &effects, summary.deciding_failure()),
+            objectives,
+            questions.trim_start().into(),
+            self.not_from_file(report, summary),
+        ]
     }
 
-    /// What can make these annual estimates wrong, or imprecise.
-    fn sampling_doubts(self, report: &Report, runs: &[SamplingSummary]) -> String {
-        // More trials are worth a line only if they may decide a verdict.
-        let is_imprecise =
-            |objective: &Verdict| objective.verdict == Held::Undecided && objective.open_questions().next().is_none();
-        if report.objectives.iter().any(|objective| objective.is_annual() && is_imprecise(objective)) {
-            return sampling::warnings_on(runs, report, self);
+    /// Says what the deciding failure does to an estate. Its table of applications says enough, unless another
+    /// objective judges failures too.
+    fn impact_on_estate(self, report: &Report, summary: &Summary) -> String {
+        let has_other_objective = summary.listed(report).iter().any(|judgment| !judgment.objective.is_annual());
+        match summary.deciding_failure() {
+            Some(failure) if has_other_objective => self.paragraph(Ink::Plain, &impact_sentence(report, failure), 2),
+            _ => String::new(),
         }
-        let caveats = sampling::statements(runs, report);
-        if caveats.is_empty() { String::new() } else { self.warning(&caveats.join(" ")) }
     }
 
-    fn omitted_causes(self, report: &Report) -> String {
+    /// Renders the table "If this fails". One paragraph below it says who takes the load in the `deciding` failure,
+    /// and has the notes.
+    fn effects(self, report: &Report, effects: &Effects, deciding: Option<&FailureSummary>) -> String {
+        let Some(mut table) = effects.table_of_rows() else { return String::new() };
+        let mut sentences = effects.essential_notes(REST);
+        sentences.extend(effects.terms_of_first_row());
+        sentences.extend(deciding.and_then(|failure| takeover(report, failure)));
+        sentences.extend(effects.legend());
+        table.row(vec![format!("  {}", sentences.join(" ")).into()]);
+        self.table(&table)
+    }
+
+    fn not_from_file(self, report: &Report, summary: &Summary) -> String {
+        let lines = summary.not_from_file(report);
+        if lines.is_empty() {
+            return String::new();
+        }
+        let mut table = Table::text(&["NOT FROM YOUR FILE"]);
+        for [words, keys] in &lines {
+            table.row(vec![Cell::from(format!("  {} ({keys})", capitalized(words)))]);
+        }
+        self.table(&table)
+    }
+
+    /// Renders the comparison of the designs, and the open questions that only variants have.
+    fn variants(self, report: &Report, comparison: &Comparison, of_baseline: &[AskedQuestion]) -> String {
+        let table = variants::table(report, comparison, self.width)
+            .unwrap_or_else(|| comparison::summary(report, comparison, self.width));
+        let mut text = self.table(&table) + &self.doubts_on_other_estimates(report);
+        let mut questions = variants::open_questions(report, of_baseline);
+        let hidden = questions.split_off(questions.len().min(VARIANT_QUESTIONS));
+        text += &self.open_questions(report, &questions);
+        if !hidden.is_empty() {
+            text += &self.paragraph(Ink::Faint, &format!("… {}: {REST}", plural(hidden.len(), "more question")), 0);
+        }
+        text
+    }
+
+    /// Says what the annual figures leave out, and where to find more.
+    fn footer(self, report: &Report, summary: &Summary) -> String {
         let omitted = if report.downtime().is_empty() { None } else { terms::omitted_causes(report) };
-        omitted.map_or_default(|clause| self.paragraph(Ink::Faint, &sentence(&clause), 0))
+        let mut sentences = Vec::from_iter(omitted.map(|clause| sentence(&clause)));
+        sentences.push(self.hints(report, summary.deciding_failure()));
+        // The options stay together on one line, so that they can be copied.
+        let separator = if length(&sentences.join(" ")) <= self.width { " " } else { "\n" };
+        let text = sentences.join(separator);
+        text.lines().map(|line| Ink::Faint.paint(line, self.color) + "\n").collect()
     }
 
-    /// Where to find more.
-    fn hints(self, report: &Report, deciding: Option<&str>) -> String {
+    /// Names the options that show more: `More: --full, --timeline "site east", --assumed`.
+    fn hints(self, report: &Report, deciding: Option<&FailureSummary>) -> String {
         let mut designs = report.comparison.iter().flat_map(|comparison| &comparison.designs);
-        let has_miss = report.objectives.iter().any(|objective| objective.has_miss());
-        let explain = if has_miss {
+        let explain = if report.objectives.iter().any(Verdict::has_miss) {
             ", hadr explain FILE"
         } else if designs.any(|design| design.missed > 0) {
             ", hadr explain FILE --variant NAME"
@@ -94,10 +130,14 @@ impl TextStyle {
             ""
         };
         let hints = |timeline: &str| format!("More: --full, {timeline}, --assumed{explain}");
+        if let Some(deciding) = deciding {
+            let named = hints(&shell_option("--timeline", &terms::failure(report, &deciding.failure.name)));
+            if length(&named) <= self.width {
+                return named;
+            }
+        }
         // `--timeline` alone shows the same failure, so a long name can be left out.
-        let named = deciding.map(|when| hints(&shell_option("--timeline", &terms::failure(report, when))));
-        let line = named.filter(|line| length(line) <= self.width).unwrap_or_else(|| hints("--timeline"));
-        Ink::Faint.paint(&line, self.color) + "\n"
+        hints("--timeline")
     }
 }
 
@@ -106,34 +146,19 @@ fn joined(mut sections: Vec<String>) -> String {
     sections.join("\n")
 }
 
-/// `After site lisbon fails, 25,000 users move from …`. None if no load moves.
+/// Says who takes the load in a failure: `After site lisbon fails, 25,000 users move from …`. Returns `None` if no load
+/// moves.
 fn takeover(report: &Report, failure: &FailureSummary) -> Option<String> {
     // While all users wait for a repair, the load that moves helps nobody.
     if failure.is_single_point() && failure.impact().load.is_none() {
         return None;
     }
-    let when = &*failure.failure.name;
     // The row has the load at the usual start, and another start can have other demand.
-    let load = load::find(report, failure.failure.usual_name()).or_else(|| load::find(report, when))?;
+    let load =
+        load::find(report, failure.failure.usual_name()).or_else(|| load::find(report, &failure.failure.name))?;
     let clauses = load::takeovers(report, load);
-    (!clauses.is_empty())
-        .then(|| format!("{}, {}.", capitalized(&terms::occasion(report, &load.when)), clauses.join("; ")))
-}
-
-/// The annual figures that no objective shows.
-fn annual_sentences(report: &Report) -> Vec<String> {
-    let mut sentences =
-        Vec::from_iter(year::worst_unjudged(report).map(|line| format!("Not judged: {}.", line.statement(report))));
-    sentences.extend(report.repeated.totals.iter().map(|total| year::total_sentence(total) + "."));
-    sentences.extend(data_risk::sentence(report).map(|sentence| sentence + "."));
-    sentences
-}
-
-fn not_from_file(report: &Report, summary: &Summary) -> Option<Table> {
-    let lines = summary.not_from_file(report);
-    let mut table = Table::text(&["NOT FROM YOUR FILE"]);
-    for [words, keys] in &lines {
-        table.row(vec![Cell::from(format!("  {} ({keys})", capitalized(words)))]);
+    if clauses.is_empty() {
+        return None;
     }
-    (!lines.is_empty()).then_some(table)
+    Some(format!("{}, {}.", capitalized(&terms::occasion(report, &load.when)), clauses.join("; ")))
 }

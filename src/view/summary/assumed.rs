@@ -9,6 +9,7 @@ use hadr_results::{Assumption, Report};
 pub(crate) const NONE: &str = "The scenario uses no defaults.";
 
 impl TextStyle {
+    /// Renders the output of `--assumed`.
     pub fn assumed(self, report: &Report) -> String {
         let mut text = self.title(report);
         if report.assumed.is_empty() {
@@ -21,7 +22,7 @@ impl TextStyle {
     }
 }
 
-/// The questions of an estate, the key assumptions and the other defaults. No table is empty.
+/// Returns the tables of the questions of an estate, of the key assumptions and of the other defaults. None is empty.
 pub fn tables(report: &Report) -> Vec<Table> {
     let mut tables = Vec::new();
     if is_estate(report) {
@@ -39,10 +40,12 @@ pub fn tables(report: &Report) -> Vec<Table> {
 fn list(heading: &str, assumptions: &[&Assumption]) -> Table {
     let mut table = Table::new(&[heading, "source"]);
     for Assumption { path, value, source, assumed, .. } in assumptions {
-        let source = match (assumed, source.is_empty()) {
-            (true, true) => Cell::new("no source", Ink::Doubtful),
-            (true, false) => Cell::new(format!("estimated: {source}"), Ink::Doubtful),
-            (false, _) => source.into(),
+        let source = if !assumed {
+            Cell::from(source)
+        } else if source.is_empty() {
+            Cell::new("no source", Ink::Doubtful)
+        } else {
+            Cell::new(format!("estimated: {source}"), Ink::Doubtful)
         };
         table.row(vec![format!("  {path}: {value}").into(), source]);
     }

@@ -2,6 +2,7 @@
 //!
 //! May use `format`, `failure`, `annual`, `objective`, `designs` and `studies`.
 
+mod annual;
 mod answer;
 pub(crate) mod assumed;
 pub(crate) mod title;

@@ -8,68 +8,93 @@ use crate::objective::commit_delay;
 use hadr_core::phrase::{one_line, plural, some_of};
 use hadr_results::Report;
 
-/// The services without a price that are named.
+/// The most services without a price that are named.
 const UNPRICED: usize = 5;
 
 impl TextStyle {
-    /// The title and the `reliability_warnings`, with only the first of those on single trials.
+    /// Renders the title and the reasons why any figure may be wrong. Of the warnings on single trials, it has only the
+    /// first.
     pub fn title(self, report: &Report) -> String {
         let mut text = self.title_line(report);
-        let of_trials = trial_warnings(report).take(1 + usize::from(report.interrupted));
-        for (ink, warning) in of_trials.chain(model_warnings(report)) {
-            text += &self.paragraph(ink, &warning, 2);
+        for warning in warnings(report, 1) {
+            text += &self.paragraph(warning.ink, &warning.text, 2);
         }
         text
     }
 
-    /// The beginning of all terminal output: the heading, and the values that are not in the file.
+    /// Renders the beginning of all terminal output: the heading, and the values that are not in the file.
     pub(crate) fn title_line(self, report: &Report) -> String {
         let overrides = terms::overrides(report).map(|text| self.paragraph(Ink::Doubtful, &text, 2));
         self.paragraph(Ink::Heading, &heading(report), 2) + &overrides.unwrap_or_default()
     }
 }
 
-/// `Web shop | variant: three zones`.
+/// Words the heading: `Web shop | variant: three zones`.
 pub(crate) fn heading(report: &Report) -> String {
     let variant = report.variant.as_ref().map_or_default(|name| format!(" | variant: {name}"));
     one_line(&format!("{}{variant}", report.title))
 }
 
-/// The reasons why any figure of a report may be wrong.
-pub fn reliability_warnings(report: &Report) -> impl Iterator<Item = (Ink, String)> {
-    trial_warnings(report).chain(model_warnings(report))
+/// A reason why any figure of a report may be wrong.
+pub(crate) struct ReliabilityWarning {
+    pub ink: Ink,
+    pub text: String,
 }
 
-fn model_warnings(report: &Report) -> impl Iterator<Item = (Ink, String)> {
-    terms::unmodeled(report).into_iter().map(|text| (Ink::Doubtful, text))
+/// Returns all reasons why any figure of a report may be wrong.
+pub(crate) fn reliability_warnings(report: &Report) -> Vec<ReliabilityWarning> {
+    warnings(report, usize::MAX)
 }
 
-/// A warning if the run was interrupted, and one for each case in which a trial was abandoned or exceeded a limit.
-fn trial_warnings(report: &Report) -> impl Iterator<Item = (Ink, String)> {
-    let interrupted = "Interrupted: these are partial results.";
-    let unstable = "Unreliable results: a trial did not stabilize or stalled without a primary in";
-    let unsettled =
-        report.unsettled.iter().map(move |location| (Ink::Bad, format!("{unstable} {}", one_line(location))));
-    let limits = report.exceeded_limits.iter().map(|message| (Ink::Bad, format!("Incomplete: {}", one_line(message))));
-    report.interrupted.then(|| (Ink::Doubtful, interrupted.to_owned())).into_iter().chain(limits).chain(unsettled)
+/// Warns if the run was interrupted, for up to `most_trials` trials that exceeded a limit or were abandoned, and for
+/// each text under `unmodeled`.
+fn warnings(report: &Report, most_trials: usize) -> Vec<ReliabilityWarning> {
+    let mut of_trials = Vec::new();
+    for message in &report.exceeded_limits {
+        of_trials.push(format!("Incomplete: {}", one_line(message)));
+    }
+    for case in &report.unsettled {
+        let problem = "a trial did not stabilize or stalled without a primary";
+        of_trials.push(format!("Unreliable results: {problem} in {}", one_line(case)));
+    }
+
+    let mut warnings = Vec::new();
+    if report.interrupted {
+        warnings
+            .push(ReliabilityWarning { ink: Ink::Doubtful, text: "Interrupted: these are partial results.".into() });
+    }
+    for text in of_trials.into_iter().take(most_trials) {
+        warnings.push(ReliabilityWarning { ink: Ink::Bad, text });
+    }
+    for text in terms::unmodeled(report) {
+        warnings.push(ReliabilityWarning { ink: Ink::Doubtful, text });
+    }
+    warnings
 }
 
-/// `12 servers, $148,000 per year`.
-pub fn inventory(report: &Report) -> Option<String> {
-    // A list states no servers.
-    let inventory = report.inventory.as_ref().filter(|one| one.cost.is_some() || !report.is_list_without_rates())?;
-    let sizes = [(inventory.servers, "server"), (inventory.guests, "hosted instance")];
-    let mut parts: Vec<String> =
-        sizes.iter().filter(|(count, _)| *count > 0).map(|(count, noun)| plural(*count as usize, noun)).collect();
+/// Words the size and the cost of the design: `12 servers, $148,000 per year`.
+pub(crate) fn inventory(report: &Report) -> Option<String> {
+    let inventory = report.inventory.as_ref()?;
+    // A list of applications states no servers.
+    if inventory.cost.is_none() && report.is_list_without_rates() {
+        return None;
+    }
+    let mut parts = Vec::new();
+    for (count, noun) in [(inventory.servers, "server"), (inventory.guests, "hosted instance")] {
+        if count > 0 {
+            parts.push(plural(count as usize, noun));
+        }
+    }
     if let Some(cost) = &inventory.cost {
         parts.push(format!("{} per year", cost.total_text()));
         for (position, (name, amount)) in cost.expected_texts().into_iter().enumerate() {
-            parts.push(format!("{} {name} {amount}", if position == 0 { "of which" } else { "and" }));
+            let link = if position == 0 { "of which" } else { "and" };
+            parts.push(format!("{link} {name} {amount}"));
         }
         if !cost.unpriced.is_empty() {
             parts.push(format!("no price for {}", some_of(fold_places(&cost.unpriced), UNPRICED)));
         }
     }
     parts.extend(commit_delay::phrase(inventory));
-    (!parts.is_empty()).then(|| one_line(&parts.join(", ")))
+    if parts.is_empty() { None } else { Some(one_line(&parts.join(", "))) }
 }

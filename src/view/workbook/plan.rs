@@ -13,7 +13,7 @@ use crate::plan::schedule::planned;
 use crate::plan::{
     DrilledStep, NO_FAILURES, covers, drill_verdict, estate_notes, planned_failure, range, target_lines, without_steps,
 };
-use crate::summary::title::reliability_warnings;
+use crate::summary::title::{ReliabilityWarning, reliability_warnings};
 use hadr_results::drill::matching::{self, Matching, MeasuredStep};
 use hadr_results::drill::steps::{steps, time_origin};
 use hadr_results::drill::{FAILURE_COLUMN, judgment};
@@ -54,7 +54,7 @@ pub fn plan_workbook(report: &Report, when: Option<&str>, drill: &[MeasuredStep]
         lines.add_estate(&estate);
         lines.add_all("note", estate_notes(report, &planned, &estate), Ink::Plain);
     }
-    for (ink, text) in reliability_warnings(report) {
+    for ReliabilityWarning { ink, text } in reliability_warnings(report) {
         lines.add("warning", text, ink);
     }
     lines.add("simulated", impact_sentence(report, failure), Ink::Plain);

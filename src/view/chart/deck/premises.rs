@@ -5,7 +5,6 @@ use crate::annual::sampling;
 use crate::chart::names;
 use crate::chart::pptx::Section;
 use crate::failure::alike::group_alike;
-use crate::format::basis::assumed_times;
 use crate::format::markup::Backticks;
 use crate::format::terms::{self, capitalized};
 use crate::objective::questions::folded;
@@ -81,8 +80,7 @@ fn assumptions(report: &Report, summary: &Summary) -> Vec<String> {
     // The other guesses are among the open questions.
     let questions = summary.estate.iter().flat_map(|estate| &estate.questions);
     texts.extend(shared_guesses(&Vec::from_iter(questions.filter(|question| question.is_folded).cloned())));
-    let objectives = Vec::from_iter(&report.objectives);
-    texts.extend(assumed_times(report, &objectives).into_iter().map(|[text, _]| capitalized(&text)));
+    texts.extend(summary.assumed_times(report).into_iter().map(|[text, _]| capitalized(&text)));
     texts.extend(key_assumptions(report).into_iter().map(|assumption| default(report, assumption)));
     if !report.assumed.is_empty() {
         texts.push(format!("In all, the model uses {}", plural(report.assumed.len(), "default value")));
@@ -103,7 +101,7 @@ fn default(report: &Report, assumption: &Assumption) -> String {
 }
 
 fn limits(report: &Report, summary: &Summary) -> Vec<String> {
-    let mut texts = Vec::from_iter(reliability_warnings(report).map(|(_, warning)| warning));
+    let mut texts = Vec::from_iter(reliability_warnings(report).into_iter().map(|warning| warning.text));
     if report.has_unchecked_pass() {
         texts.push("The conditions of these verdicts were not checked".into());
     }

@@ -171,6 +171,11 @@ fn cells(report: &Report, row: &EffectRow, unit: &str) -> Row {
         }
         _ => names::plain(report, &row.name),
     };
+    if let Some(longest) = text.longer_waits.last() {
+        let waits = text.longer_waits.iter().map(|wait| format!("{} wait {}", wait.users, wait.down_for));
+        let cause = if longest.cause.is_empty() { String::new() } else { format!(", with {}", longest.cause) };
+        text.sentences.insert(0, format!("Of them, {}{cause}.", Vec::from_iter(waits).join(", and ")));
+    }
     let plain = |text: &String| names::plain(report, text);
     let color = row.unmet().map(|judged| palette::of_verdict(Some(judged.verdict)));
     Row {

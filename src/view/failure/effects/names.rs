@@ -137,10 +137,10 @@ fn candidates(report: &Report, summary: &FailureSummary) -> Vec<Name> {
         vec![Name::Other(summary.label.clone())]
     } else if failure.kind == Kind::Incident {
         vec![Name::Other(format!("“{}”", summary.label))]
-    } else if let Some(servers) = summary.occurrence.servers {
-        vec![Name::Servers(summary.usual_label.clone(), servers - 1)]
+    } else if summary.occurrence.servers.is_some() {
+        vec![Name::Servers(summary.usual_label.clone(), summary.components() - 1)]
     } else {
-        vec![Name::Other(summary.usual_label.clone())]
+        vec![Name::Other(and_like_it(&summary.usual_label, summary.count))]
     };
     distinct(names)
 }
@@ -158,17 +158,28 @@ fn of_place(report: &Report, summary: &FailureSummary, kind: Kind) -> Vec<Name> 
         names.push(Name::Other(format!("any zone of {}", site(report, &home.name))));
     }
     if summary.failure.id.role().is_none() {
-        names.push(Name::Other(summary.usual_label.clone()));
+        names.push(Name::Other(and_like_it(&summary.usual_label, summary.count)));
         return names;
     }
     let place = titled_subject(report, summary.failure);
-    // The site of a scenario without places is named `site`.
-    if kind == Kind::Site && place == "site" {
+    if summary.count > 1 {
+        names.push(of_equal_places(summary, kind, &place));
+    } else if kind == Kind::Site && place == "site" {
+        // The site of a scenario without places is named `site`.
         names.push(Name::Other("the site".into()));
     } else {
         names.push(Name::Place(kind, place));
     }
     names
+}
+
+/// Names the failure of a place or a link that stands for those of equal sites, since its rate is that of them all.
+fn of_equal_places(summary: &FailureSummary, kind: Kind, place: &str) -> Name {
+    // The sites of a place with a `count` have its name and their number.
+    match summary.failure.of.rsplit_once('-') {
+        Some((repeated, _)) if kind == Kind::Site => Name::Other(format!("any {repeated} (of {})", summary.count)),
+        _ => Name::Other(and_like_it(&format!("{kind} {place}"), summary.components())),
+    }
 }
 
 /// Returns the [`candidates`] for the failure of a server: its service, then its pool, each without and with its role,
@@ -183,19 +194,21 @@ fn of_server(report: &Report, summary: &FailureSummary) -> Vec<Name> {
     };
     let mut names = Vec::new();
     let pool = report.titled(&failure.of);
-    for service in [&report.titled(without_place(&failure.of)), &pool] {
-        names.extend([format!("{service}{mode}"), format!("{service}{role}{mode}")]);
-    }
+    let service = report.titled(without_place(&failure.of));
+    names.extend([format!("{service}{mode}"), format!("{service}{role}{mode}")]);
+    // The pool of one site also stands for those of the equal sites.
+    names
+        .extend([format!("{pool}{mode}"), format!("{pool}{role}{mode}")].map(|name| and_like_it(&name, summary.count)));
     let component = failure.id.failed_component();
     if !role.is_empty()
         && let Some(home) = site_of_instance(report, &failure.of, component)
     {
-        names.push(format!("{pool}{role} in {home}{mode}"));
+        names.push(and_like_it(&format!("{pool}{role} in {home}{mode}"), summary.count));
     }
     let mut names: Vec<Name> = names.into_iter().map(Name::Other).collect();
     let instance = report.titled(component) + &mode;
-    let stands_for_others = failure.any_of > 1 && component != failure.of;
-    names.push(if stands_for_others { Name::Servers(instance, failure.any_of - 1) } else { Name::Other(instance) });
+    let servers = if component == failure.of { summary.count } else { failure.any_of.saturating_mul(summary.count) };
+    names.push(if servers > 1 { Name::Servers(instance, servers - 1) } else { Name::Other(instance) });
     names
 }
 

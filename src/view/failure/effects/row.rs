@@ -105,6 +105,11 @@ impl<'a> EffectRow<'a> {
         self.failures.first().filter(|account| account.usual().failure.kind == Kind::Incident)
     }
 
+    /// Returns the name of its first failure, by which a page refers to the row.
+    pub fn when(&self) -> &'a str {
+        &self.failures[0].usual().failure.name
+    }
+
     /// Whether one of its failures or incidents has a start with this name.
     pub fn includes(&self, when: &str) -> bool {
         self.failures.iter().chain(&self.incidents).any(|account| account.includes(when))

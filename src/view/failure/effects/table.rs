@@ -1,25 +1,19 @@
 //! The table "If this fails", and its complete form with a row for each start of each failure.
 
 use super::row::{EffectRow, common_unit};
-use super::text::{RowText, headings};
-use super::{Effects, judged, omits_only_site};
+use super::text::{LongerWait, RowText, headings};
+use super::{Effects, judged};
 use crate::failure::alike::and_like_it;
-use crate::format::basis;
 use crate::format::block::REST;
 use crate::format::style::TextStyle;
 use crate::format::table::{Cell, Ink, Table};
 use crate::format::terms;
-use hadr_core::phrase::{plural, some_of};
-use hadr_core::value::Moment;
+use hadr_results::Report;
 use hadr_results::effect::{FailureSummary, summarize_failures};
-use hadr_results::failure::label::usual_start;
 use hadr_results::figure::amount::{reads_longer, time};
-use hadr_results::{Metric, Report, Verdict};
-use hadr_scenario::without_place;
 
-/// The most failures without impact that a note names. Further ones are only counted.
-const NAMED: usize = 5;
-const PER_SERVER: &str = "Loads are per server.";
+/// The name of a line for some of the users of the row above it.
+const OF_THEM: &str = "    of them";
 
 impl TextStyle {
     /// The table of failures, which is complete before the annual estimate is.
@@ -30,113 +24,28 @@ impl TextStyle {
 }
 
 impl Effects<'_> {
-    /// Returns the table, or `None` if no failure was simulated. `rest` says where to find the rows that are left out.
+    /// Returns the table with all its notes, or `None` if no failure was simulated. `rest` says where to find the rows
+    /// that are left out.
     pub fn table(&self, rest: &str) -> Option<Table> {
+        let mut table = self.table_of_rows()?;
+        table.note(&[self.notes(rest), self.legend()].concat().join(" "));
+        if let Some(sentence) = self.terms_of_first_row() {
+            table.row(vec![format!("  {sentence}").into()]);
+        }
+        Some(table)
+    }
+
+    /// Returns the table without any notes, or `None` if no failure was simulated.
+    pub fn table_of_rows(&self) -> Option<Table> {
         if self.report.losses.is_empty() {
             return None;
         }
         let mut table = empty("IF THIS FAILS", self.unit);
         for row in self.shown() {
             let name = Cell::new(marked(&row.name, row.stands_out()), ink(row));
-            add(&mut table, &row.failures[0].usual().failure.name, name, row, row.text(self.unit));
-        }
-        let mut notes = self.notes(rest);
-        notes.extend(self.shown().next().map(|_| self.method() + "."));
-        if self.shown().any(|row| row.impact.load.is_some_and(|load| load.per_server.is_some())) {
-            notes.push(PER_SERVER.into());
-        }
-        notes.extend(self.load_of_hosts());
-        table.note(&notes.join(" "));
-        if let Some(sentence) = self.longest_failover() {
-            table.row(vec![format!("  {sentence}").into()]);
+            add(&mut table, row.when(), name, row, row.text(self.unit));
         }
         Some(table)
-    }
-
-    /// Says what the load of hosts is. Beside a column of users, their utilization would read as their traffic.
-    fn load_of_hosts(&self) -> Option<String> {
-        let mut pools = self.report.redistribution.iter().flat_map(|load| &load.pools);
-        let is_shown = |pool: &str| self.shown().any(|row| row.impact.load.is_some_and(|load| load.pool == pool));
-        let hosts = pools.find(|pool| pool.has_sized_guests && is_shown(&pool.pool))?;
-        let name = self.report.titled(without_place(&hosts.pool));
-        Some(format!("The load of {name} is the size of its guests, in {}.", hosts.unit))
-    }
-
-    /// Says which trial and which start the figures have. It is a sentence without its period.
-    pub fn method(&self) -> String {
-        let report = self.report;
-        if let Some(trial) = report.replay.as_ref().and_then(|replay| replay.recording.trial) {
-            return format!("Times are those of random trial {trial}");
-        }
-        let has_attempts = report.occurrences.values().any(|occurrence| occurrence.failed_attempt.is_some());
-        let means =
-            if has_attempts { "Times are means with the likelier outcome of each attempt" } else { "Times are means" };
-        let mut starts = report.losses.iter().filter_map(|failure| usual_start(report, &failure.name));
-        let Some(first) = starts.next() else { return means.into() };
-        let start =
-            if starts.all(|start| start == first) { Moment(first).time_of_week() } else { "peak demand".into() };
-        let is_scripted =
-            |row: &EffectRow| row.incident().is_some_and(|incident| !incident.usual().failure.is_sequence());
-        let exception = if self.shown().any(is_scripted) { " or as scripted" } else { "" };
-        format!("{means}, for a start at {start}{exception}")
-    }
-
-    /// Words the terms of the longest outage that a failover ends, unless an objective has them for the same row.
-    fn longest_failover(&self) -> Option<String> {
-        let report = self.report;
-        let basis::LongestFailover { recovery, basis } = basis::longest_failover(report)?;
-        let row = self.rows.iter().chain(&self.hidden).find(|row| row.includes(&recovery.when));
-        let has_terms = |objective: &Verdict| {
-            objective.metric == Metric::TimeToRecover
-                && objective.basis.is_some()
-                && !reads_longer(basis.total(), objective.value)
-                && row.zip(objective.when.as_ref()).is_some_and(|(row, when)| row.includes(when))
-        };
-        if report.objectives.iter().any(has_terms) {
-            return None;
-        }
-        let occasion = terms::occasion(report, &recovery.when);
-        let sum = basis::terms(report, basis, None)?;
-        let verb = if basis.terms.len() > 1 { format!("takes {}:", time(basis.total())) } else { "consists of".into() };
-        Some(format!("The longest failover, {occasion}, {verb} {sum}."))
-    }
-
-    /// Returns the sentences on the failures that have no row.
-    pub fn notes(&self, rest: &str) -> Vec<String> {
-        let mut notes = Vec::from_iter(self.omitted().map(|omitted| format!("{omitted}: {rest}.")));
-        let mut lists = vec![("Harmful if long", &self.tolerated)];
-        lists.extend(self.contributing.iter().map(|(label, names)| (label.as_str(), names)));
-        lists.push(("No impact, but detection is not counted", &self.undetected));
-        lists.push(("No impact", &self.harmless));
-        for (label, names) in lists {
-            if !names.is_empty() {
-                notes.push(format!("{label}: {}.", some_of(names, NAMED).trim_end_matches('.')));
-            }
-        }
-        // Results saved before 0.11 can lack the row of the only site.
-        if self.only_site.is_empty() {
-            if let Some(outage) = self.uncovered_site() {
-                notes.push(format!("No objective covers {}.", outage.text()));
-            } else if omits_only_site(self.report) {
-                notes.push("The only site is a single point of failure.".into());
-            }
-        }
-        notes
-    }
-
-    /// Counts the hidden rows: `… 3 more, including 1 with a FAIL`.
-    fn omitted(&self) -> Option<String> {
-        let misses = self.hidden.iter().filter(|row| row.is_missed()).count();
-        let points = self.hidden.iter().filter(|row| row.is_single_point()).count();
-        let mut kinds = Vec::new();
-        if misses > 0 {
-            kinds.push(format!("{misses} with a FAIL"));
-        }
-        if points > 0 {
-            kinds.push(format!("{} of failure", plural(points, "single point")));
-        }
-        let including = if kinds.is_empty() { String::new() } else { format!(", including {}", kinds.join(" and ")) };
-        (!self.hidden.is_empty()).then(|| format!("… {} more{including}", self.hidden.len()))
     }
 }
 
@@ -187,10 +96,15 @@ fn ink(row: &EffectRow) -> Ink {
     }
 }
 
+/// Adds a row, and a line for each longer wait. The sentences follow the last of these.
 fn add(table: &mut Table, when: &str, name: Cell, row: &EffectRow, text: RowText) {
-    let RowText { how_often, users, down_for, data_loss, load, mut sentences, miss } = text;
+    let RowText { how_often, users, down_for, data_loss, load, longer_waits, mut sentences, miss } = text;
     let load = Cell::new(load, if row.is_overloaded() { Ink::Bad } else { Ink::Plain });
+    let mut cells = vec![name, how_often.into(), users.into(), down_for.into(), data_loss.into(), load];
+    for LongerWait { users, down_for, cause } in longer_waits {
+        table.failure_row(when, cells, "");
+        cells = [OF_THEM, "", &users, &down_for, "", cause].map(Cell::from).into();
+    }
     sentences.extend(miss);
-    let cells = vec![name, how_often.into(), users.into(), down_for.into(), data_loss.into(), load];
     table.failure_row(when, cells, &sentences.join(" "));
 }

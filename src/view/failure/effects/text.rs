@@ -1,7 +1,10 @@
 //! Words a row of the table "If this fails": one figure in each cell, and whole sentences below it for the rest.
 //!
 //! A row's impact is a list of notices, which are the symptoms that users notice. The first notice fills the cell "down
-//! for", and the others become sentences. A failure is simulated with several starts, such as at night or at the peak,
+//! for", and the others become sentences. Users who wait longer than the rest get a line of their own, so that each
+//! count stands beside its own time.
+//!
+//! A failure is simulated with several starts, such as at night or at the peak,
 //! and a sentence says how the other starts differ from the usual one. A figure is a bound if parts of the row have
 //! less.
 
@@ -11,15 +14,16 @@ use crate::failure::alike::group_alike;
 use crate::format::terms;
 use hadr_core::numerals::with_unit;
 use hadr_core::phrase::{some_of, truncate};
-use hadr_results::Held;
 use hadr_results::effect::{
     Affected, Failback, FailureAccount, FailureSummary, Form, ImpactClass, NoticedSymptom, Onset, RepairWait, Starts,
     Symptom, duration_text, features_text, slowest, users_text,
 };
 use hadr_results::failure::occurrence::{AttemptedAction, FailedAttempt};
-use hadr_results::figure::amount::{count, data, lasting, percent, reads_longer, time};
+use hadr_results::failure::steps::RecoveryStep;
+use hadr_results::figure::amount::{count, data, lasting, percent, reads_longer, time, times_beside};
 use hadr_results::figure::frequency::how_often_briefly;
 use hadr_results::objective::reason::ObstacleKind;
+use hadr_results::{Held, Metric};
 use hadr_scenario::without_place;
 use std::collections::BTreeSet;
 
@@ -29,6 +33,7 @@ const MISSES: usize = 2;
 const NAMED: usize = 3;
 /// The longest name in a sentence, in characters.
 const NAME: usize = 40;
+const NO_CAPACITY: &str = "no capacity left";
 const UNDETECTED: &str = "The time to detect it is not counted.";
 
 /// The cells of a row, and the sentences below it. A cell is empty if the row has no such figure.
@@ -38,9 +43,19 @@ pub(crate) struct RowText {
     pub down_for: String,
     pub data_loss: String,
     pub load: String,
+    /// Those of the users who wait longer than [`Self::down_for`]. Each of these includes the users of the next.
+    pub longer_waits: Vec<LongerWait>,
     pub sentences: Vec<String>,
     /// The last sentence, on the objectives that the row misses or may miss.
     pub miss: Option<String>,
+}
+
+/// The cells of a line below a row, for those of its users who wait longer.
+pub(crate) struct LongerWait {
+    pub users: String,
+    pub down_for: String,
+    /// Why they wait, in the column of the load. It is empty unless they wait for capacity.
+    pub cause: &'static str,
 }
 
 /// How a scripted incident relates to the row that stands for it.
@@ -98,7 +113,14 @@ impl EffectRow<'_> {
         }
         let LoadText { cell: load, sentences: on_load } = self.load_text(unit);
         sentences.extend(on_load);
-        sentences.extend(self.shortfall(failures));
+        let mut longer_waits = self.longer_waits();
+        let lacks_capacity = self.is_covered
+            && self.impact.repair_wait == Some(RepairWait::Capacity)
+            && self.without_quorum(failures[0]).is_none();
+        match longer_waits.last_mut() {
+            Some(longest) if lacks_capacity => longest.cause = NO_CAPACITY,
+            _ => sentences.extend(self.shortfall(failures)),
+        }
         sentences.extend(self.other_busy_pools(failures));
         let attempts = failures.iter().filter_map(|summary| summary.occurrence.failed_attempt);
         sentences.extend(attempts.max_by(|a, b| a.recovery_time.total_cmp(&b.recovery_time)).map(failed_attempt));
@@ -113,9 +135,10 @@ impl EffectRow<'_> {
             down_for: self.down_for(),
             data_loss: lost.map_or_else(String::new, |lost| match lost.symptom.seconds() {
                 f64::INFINITY => data(f64::INFINITY),
-                seconds => figure(data(seconds), lost.is_bound()),
+                seconds => figure(self.beside_limit(Metric::DataLost, seconds), lost.is_bound()),
             }),
             load,
+            longer_waits,
             sentences,
             miss: self.miss(),
         }
@@ -125,7 +148,7 @@ impl EffectRow<'_> {
     /// "down for" applies, and a sentence gives the others.
     fn users(&self, unit: &str) -> String {
         let impact = &self.impact;
-        let affected_unit = impact.symptoms[0].symptom.affected().map(|who| who.typical().unit);
+        let affected_unit = impact.symptoms[0].symptom.affected().map(|who| who.first().unit);
         let Some((affected_unit, &users)) = affected_unit.and_then(|unit| impact.users.get_key_value(unit)) else {
             return impact.users_cell(unit);
         };
@@ -137,12 +160,49 @@ impl EffectRow<'_> {
     fn down_for(&self) -> String {
         let notice = &self.impact.symptoms[0];
         let Some(who) = notice.symptom.affected() else { return String::new() };
+        let first = who.first();
         let varies =
-            matches!(notice.starts, Starts::UsualOr(_, start) if start.varies && start.typical > who.typical().seconds);
-        match self.impact.typical_wait() {
+            matches!(notice.starts, Starts::UsualOr(_, start) if start.varies && start.first_wait > first.seconds);
+        self.wait_text(&RecoveryStep {
+            seconds: self.impact.common_wait(),
+            is_bound: first.is_bound || varies,
+            ..*first
+        })
+    }
+
+    /// Words the lines for the users who wait longer than the cell "down for" says.
+    fn longer_waits(&self) -> Vec<LongerWait> {
+        let Some(who) = self.impact.symptoms[0].symptom.affected() else { return Vec::new() };
+        if self.shows_other_start(who) {
+            return Vec::new();
+        }
+        let line =
+            |step: &RecoveryStep| LongerWait { users: count(step.users), down_for: self.wait_text(step), cause: "" };
+        who.longer_steps().map(line).collect()
+    }
+
+    /// Whether the cell "down for" has the wait of a worse start. The times in `who` are those of the usual start.
+    fn shows_other_start(&self, who: &Affected) -> bool {
+        reads_longer(self.impact.common_wait(), who.first().seconds)
+    }
+
+    /// Words the time of a step for the column "down for".
+    fn wait_text(&self, step: &RecoveryStep) -> String {
+        let notice = &self.impact.symptoms[0];
+        match step.seconds {
             f64::INFINITY if matches!(notice.symptom, Symptom::Down { recurs: Some(_), .. }) => "each peak".into(),
             f64::INFINITY => "indefinitely".into(),
-            seconds => figure(time(seconds), notice.is_bound() || who.typical().is_bound || varies),
+            seconds => figure(self.beside_limit(Metric::TimeToRecover, seconds), notice.is_bound() || step.is_bound),
+        }
+    }
+
+    /// Formats a time of the row. If it exceeds the limit of an objective on `metric`, it does not read like that limit.
+    fn beside_limit(&self, metric: Metric, seconds: f64) -> String {
+        let objectives = self.judgments.iter().map(|judged| judged.objective);
+        let mut limits = objectives.filter(|objective| objective.metric == metric).map(|objective| objective.limit);
+        match limits.find(|limit| *limit < seconds && !reads_longer(seconds, *limit)) {
+            Some(limit) => times_beside(seconds, limit),
+            None => time(seconds),
         }
     }
 
@@ -181,14 +241,12 @@ impl EffectRow<'_> {
     /// Says how the wait differs at other starts, and for some of the users.
     fn about_other_waits(&self, notice: &NoticedSymptom, who: &Affected) -> Vec<String> {
         let mut sentences = Vec::new();
-        let wait = self.impact.typical_wait();
-        // The times in `who` are those of the usual start. If the cell shows a longer wait, it is that of another
-        // start.
-        let is_other_start = reads_longer(wait, who.typical().seconds);
+        let wait = self.impact.common_wait();
+        let is_other_start = self.shows_other_start(who);
         match notice.starts {
             Starts::Only(start) => sentences.push(format!("That happens only{}.", start.text())),
             Starts::UsualOr(_, start) if is_other_start => {
-                let usual = duration_text(who.typical().seconds, notice.is_bound() || who.typical().is_bound);
+                let usual = duration_text(who.first().seconds, notice.is_bound() || who.first().is_bound);
                 // Where people must wait for their next shift, only one start has the longest wait.
                 let is_single_start = start.varies && start.out_of_hours;
                 let worst = if is_single_start {
@@ -201,7 +259,8 @@ impl EffectRow<'_> {
             _ => {}
         }
         let mut others = Vec::new();
-        for step in who.atypical() {
+        // The longer waits in the unit of the cell have their own lines, unless the cell is about another start.
+        for step in who.further_parts().iter().filter(|step| is_other_start || step.unit != who.first().unit) {
             let duration = duration_text(step.seconds, notice.is_bound() || step.is_bound);
             others.push(format!("{duration} for {}", step.who()));
         }

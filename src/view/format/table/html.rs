@@ -51,8 +51,8 @@ impl Table {
         self.html_with_current(None, backticks)
     }
 
-    /// Renders the table, and highlights the row with the index `current`.
-    pub fn html_with_current(&self, current: Option<usize>, backticks: Backticks) -> Html {
+    /// Renders the table, and highlights the rows of the failure named `current`.
+    pub fn html_with_current(&self, current: Option<&str>, backticks: Backticks) -> Html {
         let shown = self.shown_columns();
         // Unwrapped tables have a layout of their own for narrow screens.
         let is_wide = shown.len() > PHONE_COLUMNS && !self.is_unwrapped;
@@ -67,8 +67,8 @@ impl Table {
                 table class=[self.is_unwrapped.then_some("unwrapped")] {
                     (self.head_html(&shown))
                     tbody {
-                        @for (index, row) in self.rows.iter().enumerate() {
-                            (self.row_html(row, current == Some(index), &layout)) "\n"
+                        @for row in &self.rows {
+                            (self.row_html(row, current.is_some() && row.when.as_deref() == current, &layout)) "\n"
                         }
                     }
                 }

@@ -91,6 +91,11 @@ impl Table {
         self.least_width(&self.shown_columns(), ROOMY) <= width
     }
 
+    /// Whether the table fits the width if only its headings wrap.
+    pub fn fits_without_wrapping(&self, width: usize) -> bool {
+        self.least_width(&self.shown_columns(), ONLY_HEADINGS) <= width
+    }
+
     /// Empties the `optional` columns in turn, until the others can stand side by side.
     pub fn narrowed(mut self, width: usize, optional: &[usize]) -> Self {
         for &column in optional {
