@@ -164,12 +164,13 @@ users: {shop: {count: 1, enter: web}, staff: {count: 1, enter: mail}}";
     // 1,460 outages are simulated, so the standard error is 1 / √1,460.
     assert!((users[0].fitted / (observed / 2.0) - 1.0).abs() < max_standard_errors(1) / 1_460_f64.sqrt(), "{users:?}");
 
-    // The earlier fit is no part of `before`, and simultaneous outages count once in `observed`.
-    let all = log(rows("db").chain(rows("web")).chain(rows("mail")));
+    // The earlier fit is no part of `before`, and outages that overlap count once in `observed`.
+    let shorter = |subject, hours| rows(subject).map(move |(subject, day, _)| (subject, day, hours));
+    let all = log(rows("db").chain(shorter("web", 1.0)).chain(shorter("mail", 1.5)));
     let second = simulate(&first.scenario, &all, "").report.calibration.expect("a fit");
     assert_eq!(second.users[0].before, Some(0.0));
     assert_near!(second.users[0].observed.expect("observed downtime"), observed, TOLERANCE);
-    let warnings = ["`db` and `web` overlap, but are simulated as independent, which adds 100%", "downtime of `staff`"];
+    let warnings = ["`db` and `web` overlap, but are simulated as independent, which adds 50%", "downtime of `staff`"];
     assert_says(&second.warnings.join(" "), &warnings);
 }
 

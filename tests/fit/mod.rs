@@ -5,6 +5,7 @@ mod command;
 mod estimates;
 mod reading;
 mod round_trip;
+mod shared_outages;
 mod subjects;
 #[cfg(unix)]
 mod suggestions;

@@ -3,7 +3,7 @@
 use crate::model::Model;
 use hadr_core::checkpoint::digest_of;
 use hadr_core::phrase::quote;
-use hadr_input::fit::{self, FitOptions, History, OUTAGE};
+use hadr_input::fit::{self, FitOptions, History, earlier_outages, is_fitted_outage};
 use hadr_results::Error;
 use hadr_results::Report;
 use hadr_results::studies::calibration::{Calibration, Fit};
@@ -33,19 +33,14 @@ pub(crate) fn fit(
 ) -> Result<Fitted, Error> {
     let mut history = History::read(model.name(), &model.design().scenario, logs, options, seed)?;
     let (name, text) = model.current_text()?;
-    let scenario = fit::write(&name, &text, &mut history.calibration, options)?;
+    let scenario = fit::write(&name, &text, &mut history.calibration, &mut history.outages, options)?;
     let fitted = model.with_yaml(&scenario)?;
     check_settings(&fitted, &history.calibration)?;
     // The comparison shows what the scenario predicted by itself. So the outages of an earlier fit, which this fit
     // replaces, are removed first.
     let mut before = model.clone();
-    // A fit without a fleet describes outages of the whole service, and not failures of its servers.
-    for fit in history.calibration.fits.iter().filter(|fit| fit.fleet.is_none() && fit.rates.is_some()) {
-        let has_earlier_fit =
-            before.design().scenario.services.values().any(|service| service.outages.contains_key(OUTAGE));
-        if has_earlier_fit
-            && let Ok(without) = before.set(&format!("services.{}.outages.{OUTAGE}", fit.service), "null")
-        {
+    for earlier in earlier_outages(&model.design().scenario, &history.calibration) {
+        if let Ok(without) = before.set(&earlier.path(), "null") {
             before = without;
         }
     }
@@ -64,7 +59,7 @@ fn check_settings(fitted: &Model, calibration: &Calibration) -> Result<(), Error
     let written = Model::parse_variant(&name, text.as_bytes(), &fitted.design().name, &[])?;
     let rates = |service: &Service, fit: &Fit| match fit.fleet {
         Some(_) => digest_of(&service.failures),
-        None => digest_of(&service.outages.get(OUTAGE)),
+        None => digest_of(&Vec::from_iter(service.outages.iter().filter(|(name, _)| is_fitted_outage(name)))),
     };
     for fit in calibration.fits.iter().filter(|fit| fit.rates.is_some()) {
         let is_replaced = |(name, service): (&String, &Service)| {

@@ -17,6 +17,6 @@ mod options;
 mod pattern;
 mod suggestion;
 
-pub use edit::{OUTAGE, write};
+pub use edit::{EarlierOutage, FittedOutage, earlier_outages, is_fitted_outage, write};
 pub use estimate::History;
 pub use options::{FitError, FitOptions};

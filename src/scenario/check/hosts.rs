@@ -5,7 +5,7 @@
 
 use super::names::Edge;
 use super::{Checker, placement};
-use crate::model::{Instances, ReschedulePolicy, Service};
+use crate::model::{Instances, ReschedulePolicy, Service, ServiceName};
 use crate::query::find::{
     MAX_NESTING, host_pools, host_pools_at, is_within, matching_services, nesting, place_of_copy, stated_places,
 };
@@ -49,9 +49,17 @@ pub fn check<'s>(checker: &mut Checker<'s>) -> Vec<Edge<'s>> {
             checker.without_effect(&format!("services.{name}"), "reschedule", &help);
         }
     }
+    let mut refuse_hosts = |path: String, names: &[ServiceName]| {
+        if matching_services(scenario, names).iter().any(|name| pools.contains(name)) {
+            checker.error(&path, "hosts serve no requests", "name one of their guests");
+        }
+    };
     for (name, release) in &scenario.bad_releases {
-        if matching_services(scenario, &release.of).iter().any(|of| pools.contains(of)) {
-            checker.error(&format!("bad_releases.{name}.of"), "hosts serve no requests", "name one of their guests");
+        refuse_hosts(format!("bad_releases.{name}.of"), &release.of);
+    }
+    for (service, stated) in &scenario.services {
+        for (name, outage) in &stated.outages {
+            refuse_hosts(format!("services.{service}.outages.{name}.also"), &outage.also);
         }
     }
     uses

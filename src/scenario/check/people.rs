@@ -15,11 +15,12 @@ use crate::without_place;
 use hadr_core::phrase::quote;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Resolves and checks the service name at `path` in a runbook, incident, maintenance or release. In a runbook step, it
-/// is resolved once for each service that can trigger the runbook.
+/// Resolves and checks the service name at `path` in a runbook, incident, maintenance, release or outage. In a runbook
+/// step, it is resolved once for each service that can trigger the runbook.
 fn resolve_service<'s>(checker: &mut Checker<'s>, path: &str, name: &str) -> Vec<Edge<'s>> {
     let scenario = checker.scenario;
-    let acts_on_all_instances = path.starts_with("maintenance.") || path.starts_with("bad_releases.");
+    let acts_on_all_instances =
+        path.starts_with("maintenance.") || path.starts_with("bad_releases.") || is_in_outage(path);
     if acts_on_all_instances && name.contains('/') {
         checker.error(path, format!("{} is one instance", quote(name)), "name the whole service");
         return Vec::new();
@@ -145,13 +146,19 @@ fn check_deciding_runbook(checker: &mut Checker<'_>, name: &str, key: &str, by: 
     }
 }
 
-/// Checks the service names in runbooks, incidents, maintenance and releases. Returns the dependency edges that a
-/// `repoint` can create.
+/// Returns whether a path is within the `outages` of a service.
+fn is_in_outage(path: &str) -> bool {
+    path.starts_with("services.") && path.contains(".outages.") && path.contains(".also")
+}
+
+/// Checks the service names in runbooks, incidents, maintenance, releases and outages. Returns the dependency edges that
+/// a `repoint` can create.
 pub fn repointed_uses<'s>(checker: &mut Checker<'s>, services: &[Edge<'s>]) -> Vec<Edge<'s>> {
     const SECTIONS: [&str; 4] = ["runbooks.", "incidents.", "maintenance.", "bad_releases."];
     let mut orders: Vec<Edge<'s>> = Vec::new();
     for Reference { path, type_name, name } in &checker.notes.references {
-        if *type_name == "ServiceName" && SECTIONS.iter().any(|section| path.starts_with(section)) {
+        let is_in_section = SECTIONS.iter().any(|section| path.starts_with(section));
+        if *type_name == "ServiceName" && (is_in_section || is_in_outage(path)) {
             orders.extend(resolve_service(checker, path, name));
         }
     }

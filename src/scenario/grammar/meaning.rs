@@ -212,7 +212,7 @@ pub const TABLE: &[(&[&str], &[Trait])] = &[
        "redirect", "requires", "rollback", "rollout", "steps", "to", "undo", "unless", "up", "users_meanwhile",
        "when"], &[]),
     // Without traits of their own: all other entries.
-    (&["above", "anti_affinity", "apart_from", "automatic_promotion", "backlog", "backup", "collapses", "deep",
+    (&["above", "also", "anti_affinity", "apart_from", "automatic_promotion", "backlog", "backup", "collapses", "deep",
        "destroys", "dns", "event", "fail_open", "hosts", "interval_from", "latency", "limit", "link", "load_balancer",
        "log_only", "manual_promotion", "max", "moves_stateful", "on_host", "only", "overload", "overprovisioning",
        "periods", "pieces_needed", "promoted_by", "rate", "rebuild_throughput", "recovery_order", "reported_after",

@@ -8,6 +8,7 @@
 //! Gray, hidden and destructive failure modes keep their rates, which add to the fitted rate.
 
 use super::guessed::FittedValues;
+use super::outages::{EarlierOutage, FIRST, FittedOutage, assign, earlier_outages};
 use crate::fit::log::places;
 use crate::fit::options::{FitError, FitOptions};
 use hadr_core::phrase::{all, plural, quote};
@@ -17,41 +18,119 @@ use hadr_results::studies::calibration::{Calibration, Fit, FittedRates};
 use hadr_scenario::edit::Source;
 use hadr_scenario::edit::difference::{Difference, differences};
 use hadr_scenario::model::{Rates, Service};
+use hadr_scenario::syntax::draft::scalar;
 use hadr_scenario::{Design, Document};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
-
-/// The name of a fitted service-wide outage.
-pub const OUTAGE: &str = "history";
 
 /// In an entry of `sources`, this text precedes the rates that the first fit has replaced.
 const REPLACES: &str = "; replaces ";
 /// The keys that can state the rates of a failure mode.
 const RATES: [&str; 4] = ["mtbf", "afr", "failures", "mttr"];
 const NOT_AN_OBJECT: &str = "write the service out as an object";
+const NO_NAMES: &str = "write `guessed` out as a list";
 
-/// Returns the text of the scenario with the fitted values, and adds any warnings to `fits`.
-pub fn write(name: &str, text: &str, fits: &mut Calibration, options: &FitOptions) -> Result<String, FitError> {
-    let mut source = Source::new(name, text);
+/// Returns the text of the scenario with the fitted values, and adds any warnings to `fits`. The `outages` stand for the
+/// fits of whole services.
+pub fn write(
+    name: &str,
+    text: &str,
+    fits: &mut Calibration,
+    outages: &mut [FittedOutage],
+    options: &FitOptions,
+) -> Result<String, FitError> {
     let mut warnings = Vec::new();
+    let source = Source::new(name, text);
+    if outages.iter().any(|outage| outage.services.len() > 1) {
+        let services = source.names(&["services"]);
+        assign(outages, &services.iter().flat_map(|service| source.names(&["services", service, "like"])).collect());
+    }
+    let mut source = without_earlier_outages(source, fits, outages, &mut warnings)
+        .map_err(|reason| FitError::Input(format!("cannot remove an earlier fit from the scenario: {reason}")))?;
     for fit in &fits.fits {
         let Some(rates) = &fit.rates else { continue };
-        let mtbf = format_time(rates.mtbf, HOUR, "h");
-        let mttr = format_repair_time(rates);
         let citation = citation(fit, fits, options);
-        let edited = read(&source).and_then(|before| {
-            let edit = Edit { fit, source: &source, before: &before, mtbf: &mtbf, mttr: &mttr, citation: &citation };
-            if fit.fleet.is_some() { edit.rates(&mut warnings) } else { edit.outage(Share(fits.affected)) }
-        });
-        source = edited.map_err(|reason| {
-            FitError::Input(format!(
-                "cannot write the fit of {} (`mtbf: {mtbf}, mttr: {mttr}`) into the scenario: {reason}",
-                quote(&fit.target())
-            ))
-        })?;
+        if fit.fleet.is_some() {
+            source = edited(&source, fit, rates, &citation, &mut |edit| edit.rates(&mut warnings))?;
+            continue;
+        }
+        let mut owned = Vec::from_iter((1..).zip(&*outages).filter(|(_, outage)| outage.owner() == fit.service));
+        owned.sort_by_key(|(_, outage)| outage.name != FIRST);
+        for &(number, outage) in &owned {
+            let apply = &mut |edit: &Edit| edit.outage(outage, number, Share(fits.affected));
+            source = edited(&source, fit, &outage.rates, &citation, apply)?;
+        }
+        // All its outages are written in other services, so only its citation is left.
+        if owned.is_empty() {
+            source = edited(&source, fit, rates, &citation, &mut |edit| edit.cite(edit.source, None))?;
+        }
     }
     fits.warnings.extend(warnings);
     Ok(source.into_text())
+}
+
+/// Returns the result of an edit that writes some rates of a fit.
+fn edited(
+    source: &Source,
+    fit: &Fit,
+    rates: &FittedRates,
+    citation: &str,
+    apply: &mut dyn FnMut(&Edit) -> Result<Source, String>,
+) -> Result<Source, FitError> {
+    let mtbf = format_time(rates.mtbf, HOUR, "h");
+    let mttr = format_repair_time(rates);
+    let result = read(source)
+        .and_then(|before| apply(&Edit { fit, source, before: &before, mtbf: &mtbf, mttr: &mttr, citation }));
+    result.map_err(|reason| {
+        FitError::Input(format!(
+            "cannot write the fit of {} (`mtbf: {mtbf}, mttr: {mttr}`) into the scenario: {reason}",
+            quote(&fit.target())
+        ))
+    })
+}
+
+/// Removes the outages of an earlier fit that none of the new `outages` overwrites.
+fn without_earlier_outages(
+    mut source: Source,
+    fits: &Calibration,
+    outages: &[FittedOutage],
+    warnings: &mut Vec<String>,
+) -> Result<Source, String> {
+    let before = read(&source)?;
+    // A fit adds an outage to a variant only in place of a shared one.
+    for variant in &before.designs[1..] {
+        for EarlierOutage { service, name, .. } in &earlier_outages(&variant.scenario, fits) {
+            let path = ["what_if", &variant.name, "services", service, "outages", name];
+            if name != FIRST && source.value(&path).is_some() {
+                source = source.with(&path, "null").ok_or(NOT_AN_OBJECT)?;
+            }
+        }
+    }
+    let is_stale = |old: &EarlierOutage| !outages.iter().any(|new| new.name == old.name && new.owner() == old.service);
+    let mut has_stale = false;
+    for earlier in &earlier_outages(&before.designs[0].scenario, fits) {
+        let EarlierOutage { service, name, left_out } = earlier;
+        if !left_out.is_empty() {
+            warnings.push(format!(
+                "The earlier outage {} of {} is replaced, so fit the log of {} again.",
+                quote(name),
+                quote(service),
+                all(left_out)
+            ));
+        }
+        if is_stale(earlier) {
+            has_stale = true;
+            let values = FittedValues { service, values: vec![format!("outages.{name}")], owners: Vec::new() };
+            source = values.unmark(&source, &before).ok_or(NO_NAMES)?;
+            source = source.without_name(&["services", service, "outages"], name).unwrap_or(source);
+        }
+    }
+    if has_stale
+        && let Some(kept) = earlier_outages(&read(&source)?.designs[0].scenario, fits).into_iter().find(is_stale)
+    {
+        return Err(format!("{} inherits the outage {}: replace its `like`", quote(&kept.service), quote(&kept.name)));
+    }
+    Ok(source)
 }
 
 /// A failure mode of the fitted service, in one of its places.
@@ -79,50 +158,86 @@ struct Edit<'e> {
 }
 
 impl Edit<'_> {
-    /// Returns the scenario with a fitted service-wide outage, which affects the share `fails` of the users.
-    fn outage(&self, fails: Share) -> Result<Source, String> {
+    /// Returns the scenario with a fitted service-wide outage, which affects the share `fails` of the users. `number` is
+    /// its position among all fitted outages.
+    fn outage(&self, outage: &FittedOutage, number: usize, fails: Share) -> Result<Source, String> {
         // First try to keep the YAML aliases. That is not tried if the outage must also be marked as guessed.
         if self.fit.guessed.is_none()
-            && let Ok(edited) = self.add_outage(self.source, fails)
+            && let Ok(edited) = self.add_outage(self.source, outage, number, fails)
         {
             return Ok(edited);
         }
-        self.add_outage(&self.source.with_aliases_written_out(&self.outage_path()), fails)
-    }
-
-    fn outage_path(&self) -> [&str; 4] {
-        ["services", &self.fit.service, "outages", OUTAGE]
+        let path = ["services", outage.owner(), "outages", &outage.name];
+        self.add_outage(&self.source.with_aliases_written_out(&path), outage, number, fails)
     }
 
     /// Writes the outage into `source`, and refuses the edit if it changes anything else.
-    fn add_outage(&self, source: &Source, fails: Share) -> Result<Source, String> {
-        let service = &*self.fit.service;
-        let has_others = self.places().iter().any(|place| place.outages.keys().any(|name| name != OUTAGE));
-        let fitted = FittedValues {
-            service,
-            values: vec![format!("outages.{OUTAGE}")],
-            owners: if has_others { Vec::new() } else { vec!["outages".into()] },
+    fn add_outage(
+        &self,
+        source: &Source,
+        outage: &FittedOutage,
+        number: usize,
+        fails: Share,
+    ) -> Result<Source, String> {
+        let service = outage.owner();
+        let name = &*outage.name;
+        let list = |names: &[String]| format!("[{}]", Vec::from_iter(names.iter().map(|name| scalar(name))).join(", "));
+        let value = |also: &[String]| {
+            let also = if also.is_empty() { String::new() } else { format!(", also: {}", list(also)) };
+            format!("{{mtbf: {}, mttr: {}, fails: {fails}{also}}}", self.mtbf, self.mttr)
         };
-        let outage = format!("{{mtbf: {}, mttr: {}, fails: {fails}}}", self.mtbf, self.mttr);
-        let source = source.with(&self.outage_path(), &outage).ok_or(NOT_AN_OBJECT)?;
-        let source = self.without_inherited_outage(source)?;
-        let source = self.annotate(&source, &fitted, &format!("outages.{OUTAGE}."), None)?;
-        refuse_others(&differences(self.before, &read(&source)?), &|difference| {
+        let path = ["services", service, "outages", name];
+        let mut source = source.with(&path, &value(&outage.services[1..])).ok_or(NOT_AN_OBJECT)?;
+
+        // A variant that removes some of the services keeps the outage for the others.
+        let mut moved = BTreeMap::new();
+        for Design { name: variant, scenario, .. } in &self.before.designs[1..] {
+            let mut kept = outage.services.clone();
+            kept.retain(|name| !places(scenario, name).is_empty());
+            let Some((owner, also)) = kept.split_first() else { continue };
+            let outages = ["what_if", variant, "services", owner, "outages"];
+            if owner != service {
+                let name = outage.name_in(owner, number);
+                source = source.with(&[&outages[..], &[&*name]].concat(), &value(also)).ok_or(NOT_AN_OBJECT)?;
+                moved.insert(variant, (owner.clone(), name));
+            } else if kept.len() < outage.services.len() {
+                source = source.with(&[&outages[..], &[name, "also"]].concat(), &list(also)).ok_or(NOT_AN_OBJECT)?;
+            }
+        }
+        let is_intended = |difference: &Difference| {
+            let (owner, name) = match moved.get(&difference.design.name) {
+                Some((owner, name)) => (owner.as_str(), name.as_str()),
+                None => (service, name),
+            };
             difference
                 .in_service()
-                .is_some_and(|(name, keys)| name == service && keys.starts_with(&["outages", OUTAGE]))
-        })?;
+                .is_some_and(|(changed, keys)| changed == owner && keys.starts_with(&["outages", name]))
+        };
+
+        let has_others = self.places().iter().any(|place| place.outages.keys().any(|other| other != name));
+        let fitted = FittedValues {
+            service,
+            values: vec![format!("outages.{name}")],
+            owners: if has_others { Vec::new() } else { vec!["outages".into()] },
+        };
+        let source = self.without_inherited_outage(source, &is_intended)?;
+        let source = self.annotate(&source, &fitted, &format!("outages.{name}."), None)?;
+        refuse_others(&differences(self.before, &read(&source)?), &is_intended)?;
         Ok(source)
     }
 
     /// Gives `outages: {}` to each other service that had no outages, and has inherited the fitted outage through
     /// `like`.
-    fn without_inherited_outage(&self, mut source: Source) -> Result<Source, String> {
+    fn without_inherited_outage(
+        &self,
+        mut source: Source,
+        is_intended: &dyn Fn(&Difference) -> bool,
+    ) -> Result<Source, String> {
         let found = differences(self.before, &read(&source)?);
         // The baseline has an empty name. Variants inherit an edit of the baseline, and need none of their own.
         let mut edited_in_baseline = BTreeSet::new();
         let mut edited = BTreeSet::new();
-        for difference in &found {
+        for difference in found.iter().filter(|difference| !is_intended(difference)) {
             let Some((heir, keys)) = difference.in_service() else { continue };
             let Design { name: variant, scenario, .. } = difference.design;
             let has_inherited = heir != self.fit.service && keys.starts_with(&["outages"]);
@@ -253,12 +368,16 @@ impl Edit<'_> {
         prefix: &str,
         replaced: Option<String>,
     ) -> Result<Source, String> {
-        const NO_NAMES: &str = "write `guessed` out as a list";
         let mut source = fitted.unmark(source, self.before).ok_or(NO_NAMES)?;
         if let Some(reason) = &self.fit.guessed {
             let names = ["mtbf", "mttr"].map(|key| format!("{prefix}{key}"));
             source = fitted.mark(&source, &names, reason).ok_or(NO_NAMES)?;
         }
+        self.cite(&source, replaced)
+    }
+
+    /// Cites the log in `sources`, together with the rates that the fit has `replaced`.
+    fn cite(&self, source: &Source, replaced: Option<String>) -> Result<Source, String> {
         let topic = self.topic();
         let replaced = replaced.map_or_default(|old| format!("{REPLACES}{old}"));
         let cited = source.with_source(&topic, &format!("{topic} {}{replaced}", self.citation));
