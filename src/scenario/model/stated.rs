@@ -4,6 +4,7 @@
 //! these types record which keys the file states.
 
 use super::names::Map;
+use hadr_core::value::DataRate;
 use serde::Serialize;
 use std::collections::BTreeSet;
 
@@ -31,6 +32,9 @@ pub(crate) struct Derived {
     /// Whether the scenario is such a list, and has neither failure rates nor annual objectives.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_list_without_rates: bool,
+    /// The bandwidths that a study tries for implied links, by the name of the link.
+    #[serde(skip_serializing_if = "Map::is_empty")]
+    pub implied_bandwidths: Map<DataRate>,
 }
 
 /// Records which keys about its recovery a service with `failover` states. A stated value takes precedence over a

@@ -5,6 +5,7 @@
 //!
 //! May use `syntax`, `model` and `grammar`.
 
+mod bandwidth;
 pub mod check_depth;
 pub(crate) mod cluster;
 pub mod detours;

@@ -6,7 +6,7 @@ use super::{
     hosts, idle_waits, ignored, instant_detection, instant_starts, lost_bases, managed_service, model_limits,
     omissions, on_call, pod_room, profile_limits, readings, remote_reads, replaced_starts, rerouting, retention,
     slow_clients, split_pools, standbys, start_order, stranded_guests, stretched_clusters, undestroyed_sites,
-    unreached_stores, unserved, unsized_pools, untimed_failback, untried_ages, voters,
+    unlimited_links, unreached_stores, unserved, unsized_pools, untimed_failback, untried_ages, voters,
 };
 
 /// A verdict lists its open questions in this order.
@@ -27,6 +27,7 @@ pub(super) const CHALLENGES: &[Challenge] = &[
     backups::CHALLENGE,
     lost_bases::CHALLENGE,
     backup_durations::CHALLENGE,
+    unlimited_links::CHALLENGE,
     undestroyed_sites::CHALLENGE,
     stretched_clusters::CHALLENGE,
     instant_starts::CHALLENGE,

@@ -148,6 +148,38 @@ objectives: {data: {rpo: 8 days, after: disaster}}";
     assert_passes(text, &["objectives.data.rpo=17 days"]);
 }
 
+/// After 15 min to notice and decide, 4 TB take 10,000 s at their throughput, and 32,000 s at 1 Gbit/s.
+#[test]
+fn a_restore_may_cross_a_slow_link() {
+    let text = "
+places: [hq, dr, cloud]
+services:
+  archive:
+    in: hq
+    data: {size: 4 TB, throughput: 400 MB/s}
+    backups: {nightly: {every: 1 day, duration: 2 h, in: cloud}}
+    restore: {to: dr}
+users: {staff: {count: 200, enter: archive}}
+objectives: {back: {rto: 8 h, after: disaster}}";
+    let implied = Question {
+        kind: "unlimited_link",
+        key: "links.cloud to dr",
+        otherwise: Some(15.0 * MINUTE + 32_000.0),
+        answered: &[Held::Missed, Held::Met],
+    };
+    implied.assert_open(of_failures, text, &[]);
+    let stated = format!("{text}\nlinks: {{wan: {{between: [dr, cloud]}}}}");
+    Question { key: "links.wan.bandwidth", ..implied }.assert_open(of_failures, &stated, &[]);
+    // Stating that link alone would take the implied link from `hq` to `dr` away, so no line is offered.
+    let beside_stated = format!("{text}\nlinks: {{wan: {{between: [hq, cloud]}}}}");
+    Question { answered: &[], ..implied }.assert_open(of_failures, &beside_stated, &[]);
+    for setting in
+        ["objectives.back.rto=10 h", "services.archive.backups.nightly.in=dr", "services.archive.data.size=3 TB"]
+    {
+        assert_passes(text, &[setting]);
+    }
+}
+
 #[test]
 fn a_virtual_machine_may_be_unable_to_leave_its_site() {
     let text = "
