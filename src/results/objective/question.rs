@@ -41,6 +41,9 @@ pub struct OpenQuestion {
     pub before_figure: Option<String>,
     /// The values of the key, of which each settles the question.
     pub values: Vec<String>,
+    /// The key that takes the `values`, if that is not the key in question.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub answered_at: Option<String>,
     /// The item of `accepts` that settles the question. It is offered as the answer if there are no `values`.
     pub accepted_as: Option<Accepted>,
     /// What else settles the question. It begins with its punctuation: ", or else state its `in`".

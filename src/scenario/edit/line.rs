@@ -67,7 +67,7 @@ impl Design {
         }
     }
 
-    fn source(&self) -> Option<Source> {
+    pub(super) fn source(&self) -> Option<Source> {
         Some(Source { text: self.yaml.as_deref()?.into() })
     }
 

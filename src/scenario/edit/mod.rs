@@ -11,6 +11,7 @@ pub mod difference;
 mod heirs;
 mod line;
 mod setting;
+mod unmark;
 mod written;
 
 pub use line::Line;

@@ -7,6 +7,7 @@
 use super::challenge::{Challenge, Pass, Test};
 use super::counterfactual;
 use super::evidence::{Evidence, restored_sources};
+use super::questions::on_guess;
 use crate::objective::names_applications;
 use crate::search::refine::exceeds;
 use hadr_core::value::{Law, Span};
@@ -257,11 +258,9 @@ fn question(assumption: &Assumption, otherwise: Otherwise, evidence: &Evidence) 
         let question = OpenQuestion {
             statement: format!("{name} is only a guess"),
             detailed_statement: Some(format!("`{path}` is only a guess")),
-            advice: "; once it is confirmed, remove it from `guessed`".into(),
             ..question
         };
-        let replies = [Reply::assumed("yes").advise("remove it from `guessed`"), twice];
-        question.asking(format!("Is the guess of {value} for `{path}` right?"), replies)
+        on_guess(question, format!("Is the guess of {value} for `{path}` right?"), twice, evidence.design)
     } else {
         let question = OpenQuestion {
             statement: format!("{name} is assumed to be {value}"),

@@ -49,13 +49,15 @@ fn examine(passes: &mut [Pass], inputs: &ChallengeInputs) {
             }
             let question = OpenQuestion {
                 topic: format!("how long {backup} of {name} takes"),
-                statement: format!("{backup} of {name} is assumed to take no time"),
+                statement: format!(
+                    "{backup} of {name} is assumed to take 0 s, which is true only if it sends few changes"
+                ),
                 before_figure: Some(before_figure),
                 advice: ", or else state the real time".into(),
                 is_default: true,
                 ..OpenQuestion::new("backup_duration", vec![name.clone()], key.clone(), Some(otherwise))
             };
-            let replies = [full_copy, Reply::assumed("no time").value("0 s")];
+            let replies = [full_copy, Reply::assumed("no time, as it sends few changes").value("0 s")];
             pass.ask(
                 question
                     .asking(format!("How long does {backup} of {name} take?"), replies)

@@ -4,6 +4,7 @@
 
 use super::challenge::{Challenge, Pass, Test};
 use super::evidence::Evidence;
+use super::questions::on_guess;
 use crate::failures::case::Case;
 use crate::objective::names_applications;
 use crate::search::refine::exceeds;
@@ -40,17 +41,15 @@ fn examine(pass: &mut Pass, evidence: &Evidence) {
         };
         let figure = objective.value_under_other_assumption(case.disruption.lasts, Some(case.disruption.label()));
         let otherwise = Otherwise { is_typical: true, ..figure };
-        let confirmed = Reply::assumed("yes").advise(format!("remove `{key}` from `guessed`"));
         let question = OpenQuestion {
             topic: format!("where {name} runs"),
             statement: format!("the servers of {name} are guessed to be in several places"),
             before_figure: Some("; if all are in one, ".into()),
-            advice: format!("; once `{key}` is confirmed, remove it from `guessed`"),
             is_default: true,
             ..OpenQuestion::new("guessed_places", vec![name.clone()], key, Some(otherwise))
         };
-        let replies = [confirmed, Reply::otherwise("no").advise("state their place")];
-        pass.ask(question.asking(format!("Are the servers of {name} really in several places?"), replies));
+        let asked = format!("Are the servers of {name} really in several places?");
+        pass.ask(on_guess(question, asked, Reply::otherwise("no").advise("state their place"), evidence.design));
         return;
     }
 }

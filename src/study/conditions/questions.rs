@@ -11,6 +11,7 @@ use hadr_results::objective::excluded::Excluded;
 use hadr_results::objective::note::{NAMED, OUT_OF_SCOPE};
 use hadr_results::objective::question::OpenQuestion;
 use hadr_results::objective::remark::{Effect, Remark};
+use hadr_results::objective::reply::Reply;
 use hadr_results::{Held, Report};
 use hadr_scenario::edit::Line;
 use hadr_scenario::model::StandbyServes;
@@ -86,6 +87,22 @@ pub(super) fn finished(question: OpenQuestion, objective: &str, design: &Design,
     question.into_remark(line, answers)
 }
 
+/// Completes a question whose key is a guess. The reply that confirms the guess has a line that replaces its mark, or
+/// else a sentence. `no` is the other reply.
+pub(super) fn on_guess(mut question: OpenQuestion, asked: String, no: Reply, design: &Design) -> OpenQuestion {
+    let mut yes = Reply::assumed("yes");
+    if let Some(Setting { path, value }) = design.unmarking(&question.facts.key) {
+        question.answered_at = Some(path);
+        question.advice = ", once you have confirmed the value".into();
+        yes = yes.value(value);
+    } else {
+        let removal = format!("remove `{}` from `guessed`", question.facts.key);
+        question.advice = format!("; to settle it, confirm the value, and {removal}");
+        yes = yes.advise(removal);
+    }
+    question.asking(asked, [yes, no])
+}
+
 /// Returns whether the file has answered a question for an objective. A question about a default needs no check of its
 /// key, since it is raised only if the key is not stated.
 fn is_settled(candidate: &OpenQuestion, objective: &str, design: &Design) -> bool {
@@ -129,8 +146,9 @@ fn answers(question: &OpenQuestion, objective: &str, design: &Design, lines: &mu
     let stated = &design.scenario.objectives[objective];
     let kind = stated.key();
     let mut settings = Vec::new();
+    let path = question.answered_at.as_ref().unwrap_or(&question.facts.key);
     for value in &question.values {
-        settings.push(Setting { path: question.facts.key.clone(), value: value.clone() });
+        settings.push(Setting { path: path.clone(), value: value.clone() });
     }
     // `accepts` is offered only if the key has no values to offer: a value answers for all objectives, but `accepts`
     // for only one.

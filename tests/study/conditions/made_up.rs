@@ -84,6 +84,20 @@ fn a_default_restore_time_is_found_behind_a_longer_stated_one() {
 fn a_guessed_time_is_in_question_unless_a_fix_requires_it() {
     let guessed = ["services.orders.restore.duration=4 h", "guessed=services.orders.restore.duration"];
     Question { answered: &[], ..DOUBLED_RESTORE }.assert_open(of_failures, RESTORED, &guessed);
+    // A mark in the file has a line that replaces it, unless that line would drop the reasons of other marks.
+    for (marks, line) in [
+        ("restore.duration", Some("guessed: []")),
+        ("[in, restore.duration]", Some("guessed: [in]")),
+        ("{restore.duration: a hunch}", Some("guessed: []")),
+        ("{restore.duration: a hunch, in: a map}", None),
+    ] {
+        let text = RESTORED.must_replace("{to: spare}", &format!("{{to: spare, duration: 4 h}}, guessed: {marks}"));
+        let answered = Vec::from_iter(line.map(|_| Held::Met));
+        Question { answered: &answered, ..DOUBLED_RESTORE }.assert_open(of_failures, &text, &[]);
+        let verdict = of_failures(&text, &[]);
+        let question = verdict.open_questions().next().unwrap();
+        assert_eq!(question.answers.first().map(|answer| &*answer.paste.as_ref().unwrap().text), line);
+    }
     assert_passes(&format!("{RESTORED}\nguessed: {{services.orders.restore.duration: {{was: 9 h}}}}"), &guessed[..1]);
 }
 
@@ -231,7 +245,7 @@ services:
   web: {instances: 3, runs_on: node}
 users: {clerks: {count: 40, enter: web}}
 objectives: {back: {rto: 10 min, after: zone}}";
-    Question { kind: "guessed_places", key: "services.node.in", otherwise: Some(4.0 * HOUR), answered: &[] }
+    Question { kind: "guessed_places", key: "services.node.in", otherwise: Some(4.0 * HOUR), answered: &[Held::Met] }
         .assert_open(of_failures, text, &[]);
     assert_passes(text, &["services.node.guessed=null"]);
     assert_passes(text, &["objectives.back.after=instance"]);
