@@ -382,6 +382,8 @@ fn a_change_that_leaves_an_open_question_is_proposed_if_nothing_else_passes() {
     assert_eq!(fix.settings[0].to_string(), "services.orders.restore.duration=3 h");
     assert_eq!(fix.objectives[0].verdict, Held::Undecided);
     assert_says(&fix.caveats.concat(), &["open question: the clock starts when a corruption is noticed"]);
+    let explanation = Study::new(&model(&text)).threads(1).explain(&Inquiry::default().objective("back")).unwrap();
+    assert_says(&hadr::view::explanation(&explanation, false), &["help: it is INCONCLUSIVE with"]);
 }
 
 #[test]

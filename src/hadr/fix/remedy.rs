@@ -31,7 +31,7 @@ pub(crate) enum Means {
 pub(crate) struct DesignEdit {
     /// What to change. It is empty if the edit is only a value to achieve.
     pub text: String,
-    /// The value to achieve, as it follows the words "it passes with".
+    /// The value to achieve, as it follows the words "it passes with" or "it is INCONCLUSIVE with".
     pub requirement: Option<String>,
     /// The same requirement in plain words, without the keys of the scenario.
     pub words: Option<String>,

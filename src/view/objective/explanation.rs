@@ -83,7 +83,7 @@ fn fixes(explanation: &Explanation, style: TextStyle) -> Vec<String> {
             };
             let is_same = |earlier: &Fix| earlier.command == fix.command && earlier.caveats == fix.caveats;
             if let Some(earlier) = printed.iter().find(|earlier| is_same(earlier.fix)) {
-                parts.push(refer_to(report, earlier, &opening, style));
+                parts.push(refer_to(report, earlier, verdict, &opening, style));
             } else {
                 parts.push(fix_block(explanation, verdict, fix, &opening, style));
                 printed.push(PrintedFix { fix, owner: verdict, position });
@@ -101,7 +101,9 @@ fn fixes(explanation: &Explanation, style: TextStyle) -> Vec<String> {
         let subject = for_objective(explanation, &objective.verdict);
         let is_met = |verdict: &Verdict| verdict.name == objective.verdict.name && verdict.verdict == Held::Met;
         match printed.iter().find(|earlier| earlier.fix.objectives.iter().any(is_met)) {
-            Some(earlier) => parts.push(refer_to(report, earlier, &format!("help: {subject}"), style)),
+            Some(earlier) => {
+                parts.push(refer_to(report, earlier, &objective.verdict, &format!("help: {subject}"), style))
+            }
             None => parts.push(no_fix(report, objective, &subject, style)),
         }
     }
@@ -124,10 +126,11 @@ fn for_objective(explanation: &Explanation, verdict: &Verdict) -> String {
 }
 
 /// Renders a line that refers to a fix printed earlier, instead of repeating it.
-fn refer_to(report: &Report, earlier: &PrintedFix, opening: &str, style: TextStyle) -> String {
+fn refer_to(report: &Report, earlier: &PrintedFix, missed: &Verdict, opening: &str, style: TextStyle) -> String {
     let noun = if earlier.position == 0 { "fix" } else { "alternative" };
     let owner = name_in_sentence(report, earlier.owner);
-    style.paragraph(Ink::Plain, &format!("{opening}the {noun} for {owner} meets it too"), HANG)
+    let result = if leaves_inconclusive(earlier.fix, missed) { "makes it INCONCLUSIVE" } else { "meets it too" };
+    style.paragraph(Ink::Plain, &format!("{opening}the {noun} for {owner} {result}"), HANG)
 }
 
 /// Renders an explanation as JSON, with its text under `text`.
@@ -183,15 +186,36 @@ fn figure_block(measured: &Report, figure: &ExplainedFigure, style: TextStyle) -
     format!("{name}: {value}, with mean times{start}\n{arithmetic}")
 }
 
-/// Says what a fix changes, and what it requires.
-pub(crate) fn proposal(report: &Report, fix: &Fix) -> String {
-    let mut clauses = Vec::from_iter(fix.variant.iter().map(|name| format!("your variant \"{name}\" meets it")));
+/// Says what a fix changes and what it requires, and whether it leaves the `missed` objective inconclusive. A fix of a
+/// whole estate is for all missed objectives.
+pub(crate) fn proposal(report: &Report, missed: Option<&Verdict>, fix: &Fix) -> String {
+    let is_inconclusive = match missed {
+        Some(missed) => leaves_inconclusive(fix, missed),
+        None => report.objectives.iter().any(|verdict| verdict.has_miss() && leaves_inconclusive(fix, verdict)),
+    };
+    let mut clauses = Vec::new();
+    if let Some(name) = &fix.variant {
+        let result = if is_inconclusive { "is INCONCLUSIVE, but within the limit" } else { "meets it" };
+        clauses.push(format!("your variant \"{name}\" {result}"));
+    }
     clauses.extend(fix.changes.iter().map(|change| report.titled(change)));
     if !fix.requirements.is_empty() {
-        let then = if clauses.is_empty() { "" } else { "then " };
-        clauses.push(format!("it {then}passes with {}", report.titled(&fix.requirements.join(", and "))));
+        let result = match (is_inconclusive, clauses.is_empty()) {
+            (false, true) => "passes",
+            (false, false) => "then passes",
+            (true, true) => "is INCONCLUSIVE",
+            (true, false) => "is then INCONCLUSIVE",
+        };
+        clauses.push(format!("it {result} with {}", report.titled(&fix.requirements.join(", and "))));
+    } else if is_inconclusive && fix.variant.is_none() {
+        clauses.push("it is then INCONCLUSIVE".into());
     }
     clauses.join("; ")
+}
+
+/// Returns whether a `missed` objective is inconclusive after a fix.
+fn leaves_inconclusive(fix: &Fix, missed: &Verdict) -> bool {
+    fix.objectives.iter().any(|verdict| verdict.name == missed.name && verdict.verdict == Held::Undecided)
 }
 
 /// Renders a fix of an estate in words, with what becomes of the applications.
@@ -258,7 +282,8 @@ fn fix_block(explanation: &Explanation, missed: &Verdict, fix: &Fix, opening: &s
     if is_estate(&explanation.report) && !missed.services.is_empty() {
         return estate_block(&explanation.report, fix, opening, style);
     }
-    let mut text = style.paragraph(Ink::Plain, &format!("{opening}{}", proposal(&explanation.report, fix)), HANG);
+    let mut text =
+        style.paragraph(Ink::Plain, &format!("{opening}{}", proposal(&explanation.report, Some(missed), fix)), HANG);
     text += &diff(explanation.file.as_deref().unwrap_or_default(), &fix.diff, style.color);
     text += &remark(style, &format!("verified: {}", outcome(&explanation.report, missed, fix)));
     if fix.is_requirement {
@@ -299,7 +324,7 @@ fn diff(file: &str, hunks: &[Hunk], color: bool) -> String {
 pub(crate) fn outcome(report: &Report, missed: &Verdict, fix: &Fix) -> String {
     let fixed = fix.objectives.iter().find(|verdict| verdict.name == missed.name);
     let mut parts = Vec::from_iter(fixed.map(|verdict| objectives::result(report, verdict)));
-    if fixed.is_some_and(|verdict| verdict.verdict == Held::Undecided) {
+    if leaves_inconclusive(fix, missed) {
         parts.push("inconclusive until its open question is settled".into());
     }
     let met = |verdicts: &[Verdict]| verdicts.iter().filter(|verdict| verdict.verdict == Held::Met).count();

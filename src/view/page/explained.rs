@@ -88,10 +88,10 @@ fn study(report: &Report) -> Option<String> {
 /// Returns the fixes as JSON. Those that meet an objective come before those for the whole estate, which may only help.
 pub fn explained_fixes(Explanation { report, objectives, estate_fixes, .. }: &Explanation) -> Value {
     let backticks = Backticks::of(report);
-    let describe = |fix: &Fix, mut verified: String| {
+    let describe = |fix: &Fix, missed: Option<&Verdict>, mut verified: String| {
         verified.extend(explanation::saving(report, fix).map(|saving| format!("; {saving}")));
         json!({
-            "proposal": backticks.to_quotes(&sentence(&explanation::proposal(report, fix))),
+            "proposal": backticks.to_quotes(&sentence(&explanation::proposal(report, missed, fix))),
             "summary": backticks.to_quotes(&report.titled(&fix.summary)),
             "is_requirement": fix.is_requirement,
             "applications": fix.applications.iter().map(estate::row).collect::<Vec<_>>(),
@@ -107,12 +107,12 @@ pub fn explained_fixes(Explanation { report, objectives, estate_fixes, .. }: &Ex
     let mut fixes = Vec::new();
     for objective in objectives {
         for fix in &objective.fixes {
-            fixes.push(describe(fix, explanation::outcome(report, &objective.verdict, fix)));
+            fixes.push(describe(fix, Some(&objective.verdict), explanation::outcome(report, &objective.verdict, fix)));
         }
     }
     for fix in estate_fixes {
         if objectives.iter().flat_map(|objective| &objective.fixes).all(|known| known.command != fix.command) {
-            fixes.push(describe(fix, format!("applications that still miss a target: {}", fix.late.len())));
+            fixes.push(describe(fix, None, format!("applications that still miss a target: {}", fix.late.len())));
         }
     }
     fixes.into()
