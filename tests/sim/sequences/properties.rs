@@ -71,7 +71,8 @@ pub enum Waiver {
     OrderedAway,
     /// Safety: an operator has forced a failover, or restored data.
     Forced,
-    /// Safety: the group promotes a replica after the loss of a write quorum, and has lost at most its lag each time.
+    /// Safety: the group promotes a replica after the loss of a write quorum, and has lost at most its lag each time,
+    /// in addition to what was only in memory.
     WriteQuorumLost,
     /// Safety: the group does not flush each write, and has lost no more than what was only in memory.
     Unflushed,
@@ -310,17 +311,20 @@ fn check_safety(trial: &mut Trial, sequence: &Sequence, script: &Script) -> Resu
         let mut stores = system.services[group.service as usize].members.iter().chain([&group.service]);
         let is_destroyed =
             seconds.is_infinite() && stores.any(|&store| trial.serve.data_stage(store) != Default::default());
-        let partitions = all_partitions(trial).filter(|partition| partition.spec.rules.service == group.service);
-        let from_memory = partitions.map(PartitionView::lost_from_memory).fold(0.0, f64::max);
+        let partitions = || all_partitions(trial).filter(|partition| partition.spec.rules.service == group.service);
+        let from_memory = partitions().map(PartitionView::lost_from_memory).fold(0.0, f64::max);
+        // A replica that is promoted after its own restart lacks the writes that never reached it, and before those the
+        // writes that it had not flushed. The two periods do not overlap, so they add. The first is at most one lag for
+        // each failure, in every partition, and the second is one interval however often it is lost.
+        let never_received = partitions().filter_map(|partition| Some(partition.log().lost(partition.primary()?)));
+        let never_received = never_received.fold(0.0, f64::max);
+        let is_within_lags = never_received <= DEFAULT_LAG * failures.len() as f64 + 1e-3
+            && seconds <= from_memory + never_received + 1e-3;
         waivers.push(match () {
             () if is_destroyed => Waiver::NoDataLeft,
             () if is_scripted || is_forced => Waiver::Forced,
-            () if promotes_unawaited_replicas(group)
-                && seconds <= from_memory + DEFAULT_LAG * failures.len() as f64 + 1e-3 =>
-            {
-                Waiver::WriteQuorumLost
-            }
             () if seconds <= from_memory => Waiver::Unflushed,
+            () if promotes_unawaited_replicas(group) && is_within_lags => Waiver::WriteQuorumLost,
             () => return Err(Violation::AcknowledgedWriteLost { service: service_name(group, system), seconds }),
         });
     }
