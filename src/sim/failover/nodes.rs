@@ -24,6 +24,9 @@ pub struct Facts {
     pub refusing: NodeSet,
     /// The [`Self::refusing`] nodes whose server stays in the cluster.
     pub with_agent: NodeSet,
+    /// The [`Self::refusing`] nodes that all running nodes can tell to have stopped, so that none has to fence them. It
+    /// is empty without fencing.
+    pub seen_stopped: NodeSet,
     /// The nodes that are down for maintenance.
     pub shut_down: NodeSet,
     /// For each running or refusing node, the other such nodes that it reaches directly, and itself. The set is empty
@@ -101,6 +104,7 @@ pub struct Nodes {
     ready: NodeSet,
     without_storage: NodeSet,
     refusing: NodeSet,
+    seen_stopped: NodeSet,
     /// The members that count as failed only because they all lack a dependency that a copy has. Their cluster knows
     /// nothing of that copy. So the cluster does not stop, and its primary keeps the role unless the copy is promoted.
     paused: NodeSet,
@@ -123,6 +127,7 @@ clone_in_place!(Nodes {
     ready,
     without_storage,
     refusing,
+    seen_stopped,
     paused,
     resumed,
     is_intact,
@@ -168,6 +173,10 @@ impl Nodes {
     #[inline]
     pub fn refusing(&self) -> NodeSet {
         self.refusing
+    }
+
+    pub fn seen_stopped(&self) -> NodeSet {
+        self.seen_stopped
     }
 
     pub fn paused(&self) -> NodeSet {
@@ -270,6 +279,7 @@ impl Nodes {
         self.ready = ready;
         self.without_storage = facts.unpromotable();
         self.refusing = facts.refusing;
+        self.seen_stopped = facts.seen_stopped;
         self.is_intact = facts.ready == spec.all && facts.links.iter().all(|&links| links == spec.all);
         has_changed
     }

@@ -535,10 +535,12 @@ impl<'a> PartitionView<'a> {
     /// Returns the nodes that have shut down, and that a primary drops in the same instant. Writes do not wait for that
     /// decision, since even an interruption of no length would end the users' sessions.
     fn departed(self, primary: NodeId) -> NodeSet {
-        let shut_down = self.shut_down();
-        // With fencing, the primary has to fence them first.
-        let has_fencing = self.spec.rules.promotion.fencing.is_some();
-        if !shut_down.is_empty() && !has_fencing && self.has_authority(primary) { shut_down } else { NodeSet::EMPTY }
+        let mut shut_down = self.shut_down();
+        // With fencing, the primary first has to fence a node that it cannot see to have stopped.
+        if self.spec.rules.promotion.fencing.is_some() {
+            shut_down &= self.nodes.seen_stopped();
+        }
+        if !shut_down.is_empty() && self.has_authority(primary) { shut_down } else { NodeSet::EMPTY }
     }
 
     /// Returns whether a write gets `count` acknowledgments from the `awaited` replicas, although some of them are

@@ -208,8 +208,11 @@ study: {year: {precision: 5%}}";
 /// The switchover costs 5 s, and 100 users then sign in within 100 s, after 50 s on average. The replica's turn costs nothing.
 #[test]
 fn the_shutdown_of_a_synchronous_replica_ends_no_session() {
-    let services = "web: {instances: 2, failures: {}, sign_in_rate_each: 1 user/s,
-        failover: {replication: synchronous, witness: managed}}";
-    let report = frequent(services, "maintenance: {patching: {of: web, every: 1 week, duration: 10 min}}");
-    assert_near!(planned(&report), (5.0 + 50.0) / 3600.0 / WEEK, Relative(0.02));
+    // Pacemaker has fencing, but does not fence a node that has left cleanly.
+    for failover in ["{replication: synchronous, witness: managed}", "pacemaker"] {
+        let services =
+            format!("web: {{instances: 2, failures: {{}}, sign_in_rate_each: 1 user/s, failover: {failover}}}");
+        let report = frequent(&services, "maintenance: {patching: {of: web, every: 1 week, duration: 10 min}}");
+        assert_near!(planned(&report), (5.0 + 50.0) / 3600.0 / WEEK, Relative(0.02));
+    }
 }
