@@ -44,6 +44,7 @@ mod roles;
 mod schedules;
 mod scheduling;
 mod sheets;
+mod shorter_work;
 mod sites_and_failovers;
 mod states;
 mod storage;

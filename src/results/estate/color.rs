@@ -51,6 +51,8 @@ pub enum Reservation {
     GuessedLoss,
     /// It passes only if a required time is achieved.
     Requirement,
+    /// It passes, but is late if other work ends sooner, since its team then begins another task first.
+    ShorterWork,
     /// It needs a service that the list lacks. Only a scenario imported before 0.12, which records no doubt about that,
     /// has this reservation.
     UnlistedDependency,

@@ -410,6 +410,10 @@ impl<'a> GuessGroup<'a> {
         let keys: BTreeSet<&str> = self.guesses.iter().map(|guess| guess.key.as_str()).collect();
         let mut shares = Vec::new();
         for objective in &report.objectives {
+            // Keeping people free is the remedy for an application that shorter work makes late.
+            if keys.contains(RESERVE_PEOPLE) && report.early_misses.contains_key(&objective.name) {
+                return Some(f64::INFINITY);
+            }
             let share = share_of_limit(objective, &keys);
             // If a study has found the conditions of the verdict, they tell. Otherwise any contribution to the figure
             // counts.

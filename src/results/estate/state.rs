@@ -321,11 +321,15 @@ impl<'a> Assessor<'a> {
         loss.is_finite() && ages.iter().any(|age| loss >= MIN_SHARE_OF_AGE * age)
     }
 
-    /// Makes a green target amber if its pass rests on a required time, or if a part of the list was not read.
+    /// Makes a green target amber if its pass rests on a required time or on other work taking its full time, or if a
+    /// part of the list was not read.
     fn reassess_pass(&self, target: &mut TargetResult, application: &str) {
         let former_misses = self.report.former_misses.as_ref().and_then(|misses| misses.get(&target.objective));
-        if former_misses.is_some_and(|services| services.iter().any(|service| service == application)) {
+        let early_misses = self.report.early_misses.get(&target.objective);
+        if former_misses.is_some_and(|services| services.contains(application)) {
             target.assess(None, Some(Reservation::Requirement));
+        } else if early_misses.is_some_and(|services| services.contains(application)) {
+            target.assess(None, Some(Reservation::ShorterWork));
         } else if self.has_unread_parts {
             target.assess(None, Some(Reservation::Unread));
         }

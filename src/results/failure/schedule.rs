@@ -84,8 +84,8 @@ pub struct BestCase {
 /// The best cases, by objective and then by service.
 pub type BestCases = BTreeMap<String, BTreeMap<String, BestCase>>;
 
-/// For each objective, the services that would miss it if every required time had the known value that it replaces.
-pub type FormerMisses = BTreeMap<String, BTreeSet<String>>;
+/// For each objective, the services that would miss it with other times.
+pub type MissesByObjective = BTreeMap<String, BTreeSet<String>>;
 
 impl Report {
     #[doc(hidden)]

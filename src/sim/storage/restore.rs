@@ -243,7 +243,7 @@ impl Storage {
         clock.orders.extend(launches.iter().map(|launch| Order::Relaunch(launch.instance, launch.placement)));
         let plans = self.plans(store, clock);
         if !plans.is_empty() {
-            return Restore::Running(start_run(store, self.new_run(store, plans, clock.now), clock));
+            return Restore::Running(start_run(store, self.new_run(store, plans, clock), clock));
         }
         let awaits_servers =
             !launches.is_empty() || store.members().iter().any(|instance| store.health.is_starting(instance));
@@ -289,8 +289,12 @@ impl Storage {
         }
     }
 
-    fn new_run(&self, store: Store, plans: Vec<RestorePlan>, now: f64) -> RestoreRun {
-        RestoreRun { transfers: self.transfers(store, &plans, now), plans, progress: Progress::Resuming }
+    fn new_run(&self, store: Store, plans: Vec<RestorePlan>, clock: &Clock) -> RestoreRun {
+        let mut transfers = self.transfers(store, &plans, clock.now);
+        for transfer in &mut transfers {
+            transfer.scale(clock.work_share(store.service));
+        }
+        RestoreRun { transfers, plans, progress: Progress::Resuming }
     }
 
     /// Completes an attempt. If its backup turns out to be unreadable, the next one begins without a new decision.
@@ -363,7 +367,7 @@ impl Storage {
         if plans.is_empty() || missing_dependency(store, &plans, clock.now).is_some() {
             return None;
         }
-        let mut alternative = self.new_run(store, plans, clock.now);
+        let mut alternative = self.new_run(store, plans, clock);
         let origin = run.slowest().copy.origin;
         let may_save_time =
             alternative.slowest().copy.origin != origin && !store.is_named(origin) && !clock.restores_newest;

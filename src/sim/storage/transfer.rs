@@ -103,6 +103,12 @@ impl Transfer {
         }
     }
 
+    /// Reduces the bytes and the fixed time of a transfer that has not begun to a share of them.
+    pub fn scale(&mut self, share: f64) {
+        self.bytes = Unsent::new(share * self.bytes.at(0.0), 0.0, 0.0);
+        self.fixed_time *= share;
+    }
+
     pub fn end(&self) -> f64 {
         self.bytes.due() + self.fixed_time
     }

@@ -13,7 +13,7 @@ use crate::execution::scope::{Failures, Scope};
 use crate::execution::screen::{Screen, Times};
 use crate::execution::sections::Sections;
 use hadr_core::value::{DataRate, Law, Span};
-use hadr_results::failure::schedule::{Activity, BestCase, BestCases, FormerMisses, ServiceRecovery};
+use hadr_results::failure::schedule::{Activity, BestCase, BestCases, MissesByObjective, ServiceRecovery};
 use hadr_results::{Held, Metric, Report, ServiceFigure, Verdict};
 use hadr_scenario::meaning::Aspect;
 use hadr_scenario::model::{Doubted, Person, Replication, Service};
@@ -109,7 +109,7 @@ pub(super) fn add_former_misses(report: &mut Report, design: &Design, judge: &Ju
         report.interrupted = true;
         return;
     }
-    let mut misses = FormerMisses::new();
+    let mut misses = MissesByObjective::new();
     for verdict in screening.into_report().objectives {
         for figure in verdict.services.into_iter().filter(|figure| figure.value > verdict.limit) {
             misses.entry(verdict.name.clone()).or_default().insert(figure.service);

@@ -87,12 +87,13 @@ impl Judge<'_> {
 
     /// Simulates the failures and incidents. The report is empty if another process does that.
     fn simulate_failures(&self, context: &Context, design: &Design) -> Report {
-        let extras = impact::Extras { design: Some(design), on_preview: self.on_preview };
+        let extras =
+            impact::Extras { design: Some(design), on_preview: self.on_preview, is_revision: self.is_revision };
         let Some(mut report) = impact::report(context, &design.scenario, extras) else {
             return impact::empty(&design.scenario, context.system);
         };
         passing_services::revise(&mut report, context, design, &|narrowed, task| {
-            self.auxiliary().simulate_design(narrowed, task).report
+            Judge { is_revision: true, ..self.auxiliary() }.simulate_design(narrowed, task).report
         });
         // A caller that shows these verdicts early must know of trials that did not settle, since those cannot be
         // trusted.

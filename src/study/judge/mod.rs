@@ -52,6 +52,8 @@ pub struct Judge<'a> {
     shortcuts: &'a Shortcuts,
     checkpoint: Option<Checkpoint<'a>>,
     reuse: Reuse<'a>,
+    /// Whether it only studies the passing services of another study again.
+    is_revision: bool,
 }
 
 impl<'a> Judge<'a> {
@@ -66,6 +68,7 @@ impl<'a> Judge<'a> {
             shortcuts: Shortcuts::ALL,
             checkpoint: None,
             reuse: Reuse::Nothing,
+            is_revision: false,
         }
     }
 

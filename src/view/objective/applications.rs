@@ -185,6 +185,7 @@ pub(crate) fn reason(reservation: &Reservation) -> String {
         Reservation::GuessedWork => "passes with a guessed time to recover".into(),
         Reservation::GuessedLoss => "passes with a guessed backup interval or lag".into(),
         Reservation::Requirement => "passes only if a required time is achieved".into(),
+        Reservation::ShorterWork => "passes, but is late if other work ends sooner and nobody is kept free".into(),
         Reservation::UnlistedDependency => "passes, but needs something that has no row".into(),
         Reservation::Dependency => {
             "passes, but needs an application that rests on a question, a guess or a failed test".into()

@@ -48,7 +48,9 @@ impl Decider<'_> {
         let replay_seconds = self.scheduler.clock.sample(&view.replay(node), replay_key);
         // The journal names a copy by its position among the copies, which follow the members.
         let replay = ClusterWait::Replay(node.0.saturating_sub(view.spec.rules.members));
-        let mut duration = self.scheduler.clock.sample(role_change.duration, key) + startup_seconds + replay_seconds;
+        let work_share = self.scheduler.clock.work_share(view.spec.rules.service);
+        let work_seconds = work_share * self.scheduler.clock.sample(role_change.duration, key);
+        let mut duration = work_seconds + startup_seconds + replay_seconds;
 
         // The query for the status of the former primary and its fencing come before the other steps, and delay them.
         let status_seconds = if cause == PromotionCause::Vote { self.status_time(node, former) } else { 0.0 };
