@@ -84,6 +84,25 @@ fn a_target_of_its_own_replaces_that_of_the_tier() {
 }
 
 #[test]
+fn a_row_in_a_tier_without_an_rto_is_not_green_on_its_rpo_alone() {
+    use hadr_results::estate::ApplicationState::{Green, Grey};
+    let header = "Application,Tier,RTO,RPO,Protection,Backup interval,Recovery";
+    for (tiers, rto, state) in [
+        ("", "", Grey),
+        ("", "TBD", Grey),
+        ("", "n/a", Green),
+        ("Tier,RTO\n1,4 h\n3,1 week\n\n", "", Grey),
+        ("Tier,RTO,RPO\n1,4 h,24 h\n2,,24 h\n\n", "", Grey),
+        ("Tier,RTO\n1,4 h\n2,best effort\n\n", "", Green),
+        ("Tier,RTO\n1,4 h\n2,1 week\n\n", "", Green),
+    ] {
+        let list = format!("{tiers}{header}\nerp,1,4 h,24 h,backup,daily,1 h\nwiki,2,{rto},24 h,backup,daily,90 h");
+        let results = super::support::Results::of(&sheet(&list));
+        assert_eq!([results.get("erp").state, results.get("wiki").state], [Green, state], "{list}");
+    }
+}
+
+#[test]
 fn one_column_may_hold_both_targets() {
     for (header, erp, wiki) in [
         ("RTO / RPO", "4 h / 1 h", "2 days/1 day"),

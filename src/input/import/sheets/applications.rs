@@ -54,6 +54,7 @@ pub(super) fn read(
     }
     applications.sort_by_cached_key(|one| key(&one.name));
     add_suspects(sheets, &mut applications);
+    tier_targets::add_missing_rtos(sheets, &mut applications);
     let mut teams = HashMap::new();
     for one in &mut applications {
         one.team = one.team.take().map(|team| teams.entry(key(&team)).or_insert(team).clone());
@@ -412,9 +413,7 @@ impl<'r> RowReader<'r> {
 
     /// Whether its tier decides a target. `n/a` says that it has none.
     fn leaves_open(&self, role: Role) -> bool {
-        let (sheet, row) = self.source(role);
-        let text = sheet.text(row, role);
-        sheet.cell(row, role).is_none() && (is_unknown(text) || !text.contains(char::is_alphabetic))
+        tier_targets::is_open(self.source(role), role)
     }
 
     /// The row in a table of tiers, if the application leaves its target open.

@@ -1,12 +1,14 @@
 //! Finds the row of a table of tiers that gives an application a target, and records those targets.
 
-use super::application::Application;
+use super::application::{Application, UntestedTarget};
 use super::joining::Source;
+use super::remarks::is_unknown;
 use super::roles::Role;
 use super::sheet::Sheet;
 use super::tiers;
 use crate::tabular::cell;
 use serde_json::{Map, Value, json};
+use std::collections::BTreeSet;
 
 /// The key, left to tools, under which a scenario has the targets of its tiers and the applications that take them.
 /// The page reads it when the tier of an application is changed.
@@ -37,6 +39,34 @@ pub(super) fn entry(sheets: &[Sheet], applications: &[Application]) -> Value {
         }
     }
     entry
+}
+
+/// Whether a row leaves a target open. `n/a` does not, since it says that there is none.
+pub(super) fn is_open((sheet, row): Source, role: Role) -> bool {
+    let text = sheet.text(row, role);
+    sheet.cell(row, role).is_none() && (is_unknown(text) || !text.contains(char::is_alphabetic))
+}
+
+/// Gives an untested RTO to each application with an RPO whose tier has been left without an RTO, although other tiers
+/// have one. It would otherwise pass on its RPO alone.
+pub(super) fn add_missing_rtos(sheets: &[Sheet], applications: &mut [Application]) {
+    let with_rto: BTreeSet<u32> =
+        applications.iter().filter(|one| one.rto.is_some()).filter_map(|one| one.tier).collect();
+    let has_table = sheets.iter().any(|sheet| sheet.is_lookup() && sheet.columns.first(Role::Rto).is_some());
+    if with_rto.is_empty() && !has_table {
+        return;
+    }
+    for one in applications {
+        let Some(tier) = one.tier.filter(|tier| !with_rto.contains(tier)) else { continue };
+        if one.rpo.is_none() || one.is_hosted() || one.is_unread(Role::Rto) || !one.open_targets.contains(&Role::Rto) {
+            continue;
+        }
+        let row_of_tier = find(sheets, (tier, one.tier_name.as_deref().unwrap_or_default()), Role::Rto);
+        if row_of_tier.is_none_or(|(source, _)| is_open(source, Role::Rto)) {
+            let reason = format!("tier {tier} has no RTO; state one, or `n/a` if it needs none");
+            one.untested_targets.push(UntestedTarget { role: Role::Rto, limit: None, reason });
+        }
+    }
 }
 
 /// The row with the strictest target for a tier, and whether nothing else can be meant. `text` is how the list writes
