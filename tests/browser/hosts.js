@@ -70,17 +70,14 @@ for (const [host, inHost] of Object.entries(HOSTS)) {
       await page.locator(".importing .reading").waitFor({ state: "detached" });
       await press(page, "Simulate");
       await enter(page, DELAY, "0 min");
-      await shows(estate(page).locator(".overall"), "6 of 35 applications are late");
+      await shows(estate(page).locator(".overall"), "8 of 35 applications are late");
       table = await figures(page);
       await press(page, "Charts");
       await press(page.locator(".thumbnails"), "Summary");
       // By the longest chains of the register's own times, APP-010 and 018 take 4.5 h of 4, 011 takes 5, 015 takes 5.5,
-      // 030 takes 37 of 24, and 035 has no DR site. The copies of 012, 023, 034 and 035 are too old or lost.
-      // 027 (15 h of 12) and 033 (no DR site) are late as their protection is read, which is still a question.
-      assert.match(
-        await chartText(page),
-        /of 35 applications miss their targets.*6 late, 4 losing data( \(\d both\))?, 2 more at risk/,
-      );
+      // 027 takes 15 of 12, 030 takes 37 of 24, and 033 and 035 have no DR site. The copies of 012, 023, 033, 034 and
+      // 035 are too old or lost.
+      assert.match(await chartText(page), /of 35 applications miss their targets.*8 late, 5 losing data \(2 both\)/);
       assert.match(await savedBy(page, () => press(page, "Save as PNG")), /-summary\.png$/);
       context.diagnostic(`${await actions()} clicks and entries`);
       assert.ok((await actions()) <= MOST_ACTIONS);
@@ -195,10 +192,10 @@ test("the answers outlast a saved list, a list that cannot be read, and the serv
 
 test("a list without a known header opens the import screen", () =>
   inServer("odd.csv", "Thing,Keeper,Limit\nmail,Ann,1 h\n", async (page) => {
-    await shows(page.getByRole("alert"), "has no header");
-    await page.getByLabel("Thing in odd.csv").selectOption("Application");
-    await shows(page.locator(".read"), "Thing");
+    await shows(page.locator(".importing .reading"), "what these times are: “Limit”");
     await page.getByLabel("Limit in odd.csv").selectOption("RTO");
+    await page.locator(".importing").getByRole("button", { name: "This is right" }).click();
+    await page.locator(".importing .reading").waitFor({ state: "detached" });
     await press(page, "Simulate");
     await shows(row(page, "mail"), /AT RISK.*5 h 30 min/);
     await enter(page, "RTO of mail", "6 h");

@@ -192,10 +192,10 @@ pageTest("sheets and columns can be chosen", async (page) => {
 
   await press(page, "Open…");
   await open(page, "odd.csv", "Thing,Keeper,Limit\nmail,Ann,9 h\n");
-  await shows(page.getByRole("alert"), "has no header");
-  await page.getByLabel("Thing in odd.csv").selectOption("Application");
-  await shows(page.locator(".read"), "Thing");
+  await shows(page.locator(".importing .reading"), "what these times are: “Limit”");
   await page.getByLabel("Limit in odd.csv").selectOption("RTO");
+  await page.locator(".importing").getByRole("button", { name: "This is right" }).click();
+  await page.locator(".importing .reading").waitFor({ state: "detached" });
   await simulate(page);
   await shows(verdicts(page), "target 9 h");
 });

@@ -119,14 +119,15 @@ fn a_time_without_a_safe_end_is_not_read() {
 #[test]
 fn a_column_without_any_value_is_free_text() {
     let imported = assert_same(&["Name,Tier,Users\na,1,Finance\nb,2,Staff"], "Name,Tier\na,1\nb,2");
-    assert_warns(&imported, "free text instead of values, so they were not read: Users");
+    assert_eq!(unread(&imported, "columns"), ["Users"]);
 }
 
 #[test]
-fn a_refusal_lists_the_headers_and_a_command_that_works() {
-    let error = try_import(&["Plan\nWhat,Owner,Back within\nerp,Kim,4 h"], &[]).unwrap_err();
-    let command = r#"run: hadr import a.csv --column "name=What" --column "rto=Back within""#;
-    assert_says(&error, &["line 2: the headers are `What`, `Owner`, `Back within`", command]);
+fn a_table_without_any_known_header_is_asked_about_if_it_has_times() {
+    let imported = sheet("Plan\nWhat,Owner,Back within\nerp,Kim,4 h");
+    assert_eq!([unread(&imported, "proposed"), unread(&imported, "asked")], [["What"], ["Back within"]]);
+    let error = try_import(&["Plan\nWhat,Owner,Floor\nerp,Kim,4"], &[]).unwrap_err();
+    assert_says(&error, &["line 2: the headers are `What`, `Owner`, `Floor`", "--column name="]);
 }
 
 #[test]

@@ -99,8 +99,11 @@ fn a_proposal_gives_no_color_until_its_code_confirms_it() {
     let open = hadr("run a.csv").exits(5);
     assert_says(&open.stdout, &["UNCONFIRMED: ", "1 of 2 applications misses its targets as read", "FAIL? a 10 h 30"]);
     assert_omits(&open.stdout, &["PASS"]);
-    assert_says(&open.stderr, &["Work to recover Est. Recovery (hrs)? 9", "Left over: `Comments`", code]);
-    assert_says(&hadr("run a.csv --ignore-rest").exits(5).stderr, &[code]);
+    let (above, below) = open.stdout.split_once("APPLICATIONS").unwrap();
+    assert_says(above, &["Work to recover Est. Recovery (hrs)? 9", "Left over: `Comments`"]);
+    assert_says(below, &[code]);
+    assert_says(&hadr("run a.csv --format json").exits(5).stderr, &["READ AS", code]);
+    assert_says(&hadr("run a.csv --ignore-rest").exits(5).stdout, &[code]);
     assert_says(&hadr(&format!("run a.csv --confirm {code}")).exits(4).stdout, &["FAIL a 10 h 30", "PASS b 2 h 30"]);
 
     let saved = hadr(&format!("import a.csv --confirm {code}")).exits(0).stdout;
@@ -111,7 +114,7 @@ fn a_proposal_gives_no_color_until_its_code_confirms_it() {
 
     assert_eq!(&unread(&sheet(&format!("{SMALL}\nc,9 h,2,")), "confirm")[0], code);
     save(&SMALL.replace("Comments", "Notes"));
-    assert_says(&hadr(&format!("run a.csv --confirm {code}")).exits(5).stderr, &["belongs to another reading"]);
+    assert_says(&hadr(&format!("run a.csv --confirm {code}")).exits(5).stdout, &["belongs to another reading"]);
 }
 
 #[test]
@@ -285,7 +288,10 @@ fn tests_that_differ_without_dates_give_no_color_until_one_is_named() {
 fn a_bare_frequency_beside_an_rpo_is_proposed_as_that_of_the_copies() {
     assert_eq!(reading("Name,RPO,Fréquence\na,1 h,Toutes les 4 heures"), "name rpo copy-interval?");
     assert_eq!(reading("Name,RTO,Fréquence\na,1 h,Toutes les 4 heures"), "name rto -");
-    assert_omits(&reading("Name,RPO,Patch frequency\na,1 h,Every 4 weeks"), &["copy-interval"]);
+    for cell in ["Every 4 weeks", "Monthly"] {
+        assert_eq!(reading(&format!("Name,RPO,Patch frequency\na,1 h,{cell}")), "name rpo -");
+    }
+    assert_eq!(reading("Name,RPO,Patching\na,1 h,Every 4 weeks"), "name rpo -!");
 }
 
 #[test]
@@ -319,4 +325,82 @@ fn the_hints_for_two_files_name_the_command_the_files_and_the_roles() {
     assert_says(&hadr_in(folder.path(), "run a.csv b.csv").stderr, &["hadr import FILE..."]);
     let imported = hadr_in(folder.path(), "import a.csv b.csv -o plan.yaml");
     assert_says(&imported.stderr, &["In `a.csv`:", "In `b.csv`:", "test-data-loss and ignore"]);
+}
+
+#[test]
+fn a_measured_loss_of_zero_beside_backups_refutes_their_guessed_interval_and_gives_no_color() {
+    let results = Results::of(&sheet("Name,RPO,Protection,Actual RPO\na,1 h,backup,0\nb,0,backup,0"));
+    assert_eq!(results.loss("a"), (Held::Met, 0.0));
+    assert_eq!(["a", "b"].map(|name| results.get(name).state), [Amber; 2]);
+}
+
+#[test]
+fn a_date_beside_measured_times_is_proposed_as_that_of_the_test() {
+    let log = "Name,Incident Date,Actual RTO,Target RTO,Data loss,RPO\nerp,2026-03-14,3 h,2 h,5 min,1 h";
+    assert_eq!(reading(log), "name test-date? test-recovery-time rto test-data-loss? rpo");
+    assert_eq!(reading("Name,Last updated,Actual RTO,RTO\nerp,2026-03-14,3 h,2 h"), "name - test-recovery-time rto");
+}
+
+#[test]
+fn a_header_of_two_rows_has_one_name_for_each_column() {
+    for (header, expected) in [
+        ("Name,RTO,Backup,\n,,Frequency,Retention", "name rto backup-interval? -"),
+        (",,Backup,\nName,RTO,Frequency,Retention", "name rto backup-interval? -"),
+        ("Name,RTO,RPO,Recovery\n,(hours),(hours),(hours)", "name rto rpo recovery"),
+        ("Name,Recovery time,,Notes\n,Target,Estimate,", "name rto? recovery? -"),
+        ("DR plan,,,Confidential\nName,RTO,RPO,Recovery", "name rto rpo recovery"),
+    ] {
+        assert_eq!(reading(&format!("{header}\na,4 h,1 h,30 days")), expected, "{header}");
+    }
+}
+
+/// `a` has 9 h of work and daily backups. `b` and `c` each miss only one end of a range.
+#[test]
+fn a_miss_at_both_ends_of_a_range_is_red() {
+    for (a, b, c) in [
+        ("4-8 h,,9 h,", "4-12 h,,9 h,", "4-12 h,,1 h,6 h"),
+        ("8 h,,9-12 h,", "8 h,,1-12 h,", "4-12 h,,9-10 h,"),
+        (",1-4 h,1 h,", ",12-48 h,1 h,", "4-8 h,,1-12 h,"),
+    ] {
+        let header = "Name,Team,Backup interval,RTO,RPO,Recovery,Actual RTO (only the work)";
+        let results = Results::of(&sheet(&format!("{header}\na,A,daily,{a}\nb,B,daily,{b}\nc,C,daily,{c}")));
+        assert_eq!(["a", "b", "c"].map(|name| results.get(name).state), [Red, Amber, Amber], "{a}");
+    }
+}
+
+#[test]
+fn an_unknown_word_about_backups_leaves_their_stated_interval_certain() {
+    for (cells, missed) in [
+        ("pg_dump,Every 6 hours", Red),
+        ("Acme snapshot every 6 h,", Red),
+        (",Daily at 02:00 UTC", Red),
+        (",Daily at 02:00 and 14:00", Amber),
+        (",Several times daily", Amber),
+        ("Backup + Acme,Daily", Amber),
+    ] {
+        let list = format!("Name,RPO,Protection,Backup frequency\na,4 h,{cells}\nb,2 days,pg_dump,Daily");
+        let results = Results::of(&sheet(&list));
+        assert_eq!(["a", "b"].map(|name| results.get(name).state), [missed, Amber], "{cells}");
+    }
+}
+
+#[test]
+fn an_answer_about_an_unknown_value_holds_only_for_its_rows() {
+    let list = "Name,RTO,Recovery,Needs\nWiki,9 h,1 h,TBD\nHR,9 h,1 h,Wiki; TBD";
+    let later = format!("{list}\nPayments,9 h,1 h,TBD");
+    let import = |list: &str, options: &Options| import_with(&[("a.csv", list.as_bytes())], options).unwrap();
+    let open = ["Payments: `TBD` under `Needs` is not known, and counts as empty"];
+    assert_says(&sheet(list).scenario, &["needs:TBD @ HR; Wiki"]);
+    for text in ["TBD @ HR; Wiki", "TBD"] {
+        let mut options = Options::default();
+        options.values = vec![("needs".into(), text.into(), text.into())];
+        let answered = import(list, &options);
+        assert_eq!(doubts(&answered), [""; 0]);
+        let mut kept = Options::default();
+        add_kept_choices(&mut kept, "s.yaml", answered.scenario.as_bytes()).unwrap();
+        assert_eq!(doubts(&import(&later, &kept)), open, "{text}");
+    }
+    let mut options = Options::default();
+    options.values = vec![("needs".into(), "TBD @ Payments".into(), "HR".into())];
+    assert_entry(&import(&later, &options), "Payments", &["needs: [HR]"]);
 }

@@ -72,15 +72,3 @@ fn the_last_unit_of_a_time_may_be_left_out() {
     let drill = |time| format!("{:?}", hadr::view::measured(&format!("what,measured\ndba decides,{time}")).unwrap());
     assert_eq!(drill("1h30"), drill("1:30:00"));
 }
-
-#[test]
-fn a_suggested_command_writes_the_same_file() {
-    let temporary = temp_dir();
-    let directory = temporary.path();
-    std::fs::write(directory.join("a.csv"), "What,Back within\nerp,4 h\ncrm,4 h").unwrap();
-    std::fs::write(directory.join("s.yaml"), "old").unwrap();
-    let refusal = hadr_in(directory, "import a.csv -o s.yaml --force").stderr;
-    let (_, suggestion) = refusal.split_once("run: hadr ").unwrap();
-    hadr_in(directory, &suggestion.trim().replace('"', "'")).exits(0);
-    assert_says(&std::fs::read_to_string(directory.join("s.yaml")).unwrap(), &["crm:"]);
-}

@@ -57,7 +57,7 @@ fn run_takes_the_answers_and_exits_with_5_until_then() {
     let open = run("").exits(5);
     assert_says(&open.stdout, &["UNCONFIRMED: ", "Is the reading of the column “Max downtime (hrs)” right?"]);
     assert_omits(&open.stdout, &["PASS"]);
-    assert_says(&open.stderr, &["RTO Max downtime (hrs)? 4", "--column \"ROLE=HEADER\"", "--confirm "]);
+    assert_says(&open.stdout, &["RTO Max downtime (hrs)? 4", "--column \"ROLE=HEADER\"", "--confirm "]);
 
     let ignored = run("--column \"ignore=Max downtime (hrs)\"").exits(0);
     assert_says(&ignored.stdout, &["PASS: ", "recovery times are not judged"]);

@@ -95,11 +95,6 @@ impl Import {
             self.files.iter().zip(&contents).map(|(name, bytes)| (&**name, &**bytes)).collect();
         let mut options = self.answers.options()?;
         options.entries.clone_from(&self.entries);
-        if let Some(path) = self.output.as_ref().map(|path| path.display().to_string()) {
-            let is_like_option = path.starts_with('-') && path != "-";
-            options.other_arguments = vec!["-o".into(), if is_like_option { format!("./{path}") } else { path }];
-        }
-        options.other_arguments.extend(self.force.then(|| "--force".into()));
         import_with(&files, &options)
             .map_err(|error| CommandError { status: ExitStatus::Invalid, ..CommandError::usage(error.to_string()) })
     }

@@ -32,7 +32,7 @@ use hadr_core::value::DataRate;
 use hints::Hints;
 pub use kept::add_kept_choices;
 use parse::BadLine;
-use sheets::{Choices, Mistakes, Outcome, Remedy, Search};
+use sheets::{Choices, Mistakes, Outcome, Search};
 pub use sheets::{TIER_TARGETS, has_list, survey};
 use std::collections::BTreeSet;
 use topology::Topology;
@@ -89,6 +89,9 @@ pub struct Imported {
     /// The question on the proposed, asked and left-over columns and sheets of a list, with sample cells, as lines for
     /// people.
     pub unread: Vec<String>,
+    /// How many of the first lines of [`Self::unread`] show the reading. The others have the options that answer it.
+    #[doc(hidden)]
+    pub reading_length: usize,
     /// The names of the unread columns and sheets that are not asked about, because of [`Options::ignored`] or
     /// [`Options::ignores_rest`].
     pub ignored: Vec<String>,
@@ -168,21 +171,8 @@ pub enum Error {
     },
 }
 
-/// An error, and further options that may get past it.
-struct Refusal {
-    error: Error,
-    remedies: Vec<Remedy>,
-}
-
-impl From<Error> for Refusal {
-    fn from(error: Error) -> Self {
-        Self { error, remedies: Vec::new() }
-    }
-}
-
-fn table_error(mistakes: impl Into<Mistakes>) -> Refusal {
-    let Mistakes { messages, remedies } = mistakes.into();
-    Refusal { error: Error::Table { mistakes: messages }, remedies }
+fn table_error(mistakes: impl Into<Mistakes>) -> Error {
+    Error::Table { mistakes: mistakes.into().messages }
 }
 
 const FROM_TERRAFORM: &str = "import the output of `terraform show -json`, for the state or for a saved plan";
@@ -199,97 +189,53 @@ pub fn import(files: &[(&str, &[u8])]) -> Result<Imported, Error> {
 
 /// Imports files as [`import`] does, with options.
 pub fn import_with(files: &[(&str, &[u8])], options: &Options) -> Result<Imported, Error> {
-    attempt(files, options, &hints::COMMAND).map_err(|refused| {
-        let Refused { mut error, remedy, .. } = *refused;
-        if let (Error::Table { mistakes }, Some(options)) = (&mut error, remedy) {
-            let line = command(files.iter().map(|(name, _)| *name), &options);
-            mistakes.push(format!("if these options are right, run: {line}"));
-        }
-        error
-    })
+    attempt(files, options, &hints::COMMAND)
 }
 
 /// Imports files as [`import_with`] does, with messages that name the controls of the import screen.
 pub fn import_in_page(files: &[(&str, &[u8])], options: &Options) -> Result<Imported, Box<Refused>> {
-    attempt(files, options, &hints::PAGE).map_err(|mut refused| {
+    attempt(files, options, &hints::PAGE).map_err(|error| {
         let succeeds = |options: &Options| attempt(files, options, &hints::PAGE).is_ok();
-        refused.still_valid = stale::without_stale_choices(options, &succeeds);
-        refused
+        Box::new(Refused { error, still_valid: stale::without_stale_choices(options, &succeeds) })
     })
 }
 
-/// An error of an import, with options that have been found to avoid it.
+/// An error of an import in the page.
 pub struct Refused {
     /// The error, whose text suggests no command.
     pub error: Error,
-    /// The options with which the import succeeds, or `None` if none were found.
-    pub remedy: Option<Options>,
-    /// In the page, the options without those that name what the list no longer has, if the import succeeds with them.
+    /// The options without those that name what the list no longer has, if the import succeeds with them.
     pub still_valid: Option<Options>,
 }
 
-/// Imports the files. If that fails, it looks for options with which it would succeed.
-fn attempt(files: &[(&str, &[u8])], options: &Options, hints: &Hints) -> Result<Imported, Box<Refused>> {
-    let without_remedy = |error| Box::new(Refused { error, remedy: None, still_valid: None });
+/// Opens the files, and imports them with these hints in the messages.
+fn attempt(files: &[(&str, &[u8])], options: &Options, hints: &Hints) -> Result<Imported, Error> {
     if files.iter().map(|(_, bytes)| bytes.len()).sum::<usize>() > MAX_BYTES {
-        return Err(without_remedy(Error::TooLarge));
+        return Err(Error::TooLarge);
     }
     let files = without_lock_files(files);
     let inputs = files.iter().map(|(name, bytes)| Document::open(name, bytes)).collect::<Result<Vec<_>, _>>();
-    let inputs = inputs.map_err(|problem| without_remedy(table_error(problem).error))?;
+    let inputs = inputs.map_err(table_error)?;
     let encoding_warnings = Vec::from_iter(inputs.iter().filter_map(|input| input.encoding_warning.clone()));
     match convert(&inputs, options, hints) {
         Ok(imported) => {
             let warnings = [encoding_warnings.clone(), imported.warnings].concat();
             Ok(Imported { warnings, encoding_warnings, ..imported })
         }
-        Err(Refusal { mut error, remedies }) => {
-            // A wrong encoding may be why a header or a cell is not understood.
-            if let Error::Table { mistakes } = &mut error {
-                mistakes.extend(encoding_warnings);
-            }
-            let remedy = working_options(&inputs, options.clone(), hints, remedies);
-            Err(Box::new(Refused { error, remedy, still_valid: None }))
-        }
+        // A wrong encoding may be why a header or a cell is not understood.
+        Err(Error::Table { mistakes }) => Err(Error::Table { mistakes: [mistakes, encoding_warnings].concat() }),
+        Err(error) => Err(error),
     }
-}
-
-/// Adds the remedies of each refusal to the options until the import succeeds. Returns `None` if it never does.
-fn working_options(
-    inputs: &[Document],
-    mut options: Options,
-    hints: &Hints,
-    mut remedies: Vec<Remedy>,
-) -> Option<Options> {
-    /// The number of tries is limited, since each reads the tables again.
-    const TRIES: usize = 4;
-    for _ in 0..TRIES {
-        if remedies.is_empty() {
-            break;
-        }
-        for remedy in remedies {
-            match remedy {
-                Remedy::Column(role, name) => {
-                    options.columns.retain(|(other, _)| !other.eq_ignore_ascii_case(role));
-                    options.columns.push((role.into(), name));
-                }
-                Remedy::Sheet(name) => options.sheets.push(name),
-            }
-        }
-        let Err(refusal) = convert(inputs, &options, hints) else { return Some(options) };
-        remedies = refusal.remedies;
-    }
-    None
 }
 
 /// Converts the inputs into a scenario. They are one scenario of 0.1, or lists of applications, or Terraform and
 /// Kubernetes documents with optional tables of dependencies.
-fn convert(inputs: &[Document], options: &Options, hints: &Hints) -> Result<Imported, Refusal> {
+fn convert(inputs: &[Document], options: &Options, hints: &Hints) -> Result<Imported, Error> {
     if let [first, ..] = inputs
         && inputs.iter().all(|input| !input.is_workbook() && input.text.trim().is_empty())
     {
         let help = "it is empty; check that it was saved, or that the command which wrote it succeeded";
-        return Err(Error::Format { name: first.name.into(), help }.into());
+        return Err(Error::Format { name: first.name.into(), help });
     }
     let mut topology = Topology::default();
     let mut choices = Choices::new(options, hints).map_err(table_error)?;
@@ -301,7 +247,7 @@ fn convert(inputs: &[Document], options: &Options, hints: &Hints) -> Result<Impo
         && let Some(converted) = legacy::convert_scenario(name, text, &[])
     {
         if !options.entries.is_empty() {
-            return Err(Error::Format { name: (*name).into(), help: hints.own_entries }.into());
+            return Err(Error::Format { name: (*name).into(), help: hints.own_entries });
         }
         refuse_list_options(options)?;
         sheets::check_choices(&choices, &[]).map_err(table_error)?;
@@ -325,7 +271,7 @@ fn convert(inputs: &[Document], options: &Options, hints: &Hints) -> Result<Impo
             Err(error) => {
                 let found = search.read(input, &tables, &mut topology.warnings).map_err(table_error)?;
                 if found.is_empty() {
-                    return Err(error.into());
+                    return Err(error);
                 }
                 tables.extend(found);
             }
@@ -333,7 +279,7 @@ fn convert(inputs: &[Document], options: &Options, hints: &Hints) -> Result<Impo
     }
     sheets::check_choices(&choices, &tables).map_err(table_error)?;
     if let Some(list) = tables.iter().find(|table| table.is_list()) {
-        let refuse = |help| Err(Error::Format { name: list.file.name.into(), help }.into());
+        let refuse = |help| Err(Error::Format { name: list.file.name.into(), help });
         if !parsed.is_empty() {
             return refuse(hints.only_dependencies);
         }
@@ -349,14 +295,14 @@ fn convert(inputs: &[Document], options: &Options, hints: &Hints) -> Result<Impo
     }
     refuse_list_options(options)?;
     if let Some(name) = kubernetes::second_cluster(&parsed) {
-        return Err(Error::Format { name: name.into(), help: TWO_CLUSTERS }.into());
+        return Err(Error::Format { name: name.into(), help: TWO_CLUSTERS });
     }
     tables.retain(|table| !table.is_lookup());
     sheets::check_appearance(&mut tables, &mut topology.warnings);
     let notes = sheets::describe(&tables, &choices, &mut topology.warnings);
     let title = import_documents(&parsed, &mut topology);
     sheets::connect_services(&tables, &mut topology).map_err(table_error)?;
-    Ok(finish(topology, title, notes, options, hints)?)
+    finish(topology, title, notes, options, hints)
 }
 
 /// Imports the Kubernetes and Terraform documents, and returns the title of the scenario.
@@ -373,7 +319,7 @@ fn import_documents(parsed: &[NamedDocument], topology: &mut Topology) -> &'stat
 }
 
 /// Returns an error if an option is in use that only a list of applications can have.
-fn refuse_list_options(options: &Options) -> Result<(), Refusal> {
+fn refuse_list_options(options: &Options) -> Result<(), Error> {
     let option = if options.bandwidth.is_some() {
         "a bandwidth"
     } else if options.lost_site.is_some() {

@@ -1,15 +1,13 @@
 //! Says how each table was understood: which column was taken for what, and which was ignored.
 
-use super::columns::Choices;
+use super::choices::Choices;
 use super::remarks::{is_none, is_unknown};
 use super::roles::Role;
 use super::sheet::Sheet;
 use super::tiers;
 use super::vocabulary::cells::Direction;
-use super::vocabulary::headers::{RECEIVERS, factor};
 use super::vocabulary::names::NameWord;
-use crate::cells::headings::{duration_format, words};
-use crate::cells::units::{UNITS, size_unit};
+use crate::cells::units::UNITS;
 use crate::import::warnings::Warnings;
 use crate::tabular::cell;
 use hadr_core::phrase::{plural, quote, some_of};
@@ -58,7 +56,7 @@ fn title(sheet: &Sheet) -> String {
 }
 
 fn meaning(sheet: &Sheet, role: Role, column: usize, warnings: &mut Warnings) -> String {
-    let name = &sheet.header[column];
+    let notation = sheet.headings[column].notation();
     let word = match role {
         Role::Name if !sheet.is_list() => Role::Caller.word(),
         Role::Needs if !sheet.is_list() => Role::Callee.word(),
@@ -67,7 +65,7 @@ fn meaning(sheet: &Sheet, role: Role, column: usize, warnings: &mut Warnings) ->
     let detail = match role {
         Role::Tier => {
             warn_of_equal_tiers(sheet, warnings);
-            Some(if tiers::top_score(name).is_some() { "the highest first" } else { "the lowest first" }.into())
+            Some(if notation.top_score.is_some() { "the highest first" } else { "the lowest first" }.into())
         }
         Role::Order => Some("the lowest first within its tier".into()),
         Role::Rto
@@ -79,13 +77,12 @@ fn meaning(sheet: &Sheet, role: Role, column: usize, warnings: &mut Warnings) ->
         | Role::Lag
         | Role::BackupInterval
         | Role::LogInterval => {
-            let unit = UNITS.iter().find(|unit| Some(unit.seconds) == duration_format(name).unit);
+            let unit = UNITS.iter().find(|unit| Some(unit.seconds) == notation.durations.unit);
             unit.map(|unit| format!("numbers in {}", unit.role))
         }
-        Role::Memory | Role::DataSize => size_unit(name).map(|(unit, _)| format!("numbers in {unit}")),
-        Role::Users => (factor(name) > 1.0).then(|| format!("times {}", factor(name))),
+        Role::Memory | Role::DataSize => notation.size_unit.map(|(unit, _)| format!("numbers in {unit}")),
+        Role::Users => (notation.factor > 1.0).then(|| format!("times {}", notation.factor)),
         Role::Needs | Role::NeededBy => example(sheet, role, column),
-        Role::Name | Role::Protection | Role::Caller | Role::Callee | Role::Relation => None,
         _ => None,
     };
     let variant = if role.is_of_test() { "as an estimate and no test" } else { "or the lag of a replica" };
@@ -128,7 +125,7 @@ fn example(sheet: &Sheet, role: Role, column: usize) -> Option<String> {
 /// `From` and `To` may describe a flow of data, whose receiver needs its sender.
 fn warn_of_direction(sheet: &Sheet, choices: &Choices, warnings: &mut Warnings) {
     let Some(column) = sheet.columns.first(Role::Needs) else { return };
-    let is_vague = !sheet.is_list() && RECEIVERS.has(&words(&sheet.header[column]).concat());
+    let is_vague = !sheet.is_list() && sheet.headings[column].notation().names_receivers;
     let is_stated = |row| Direction::of(sheet.text(row, Role::Relation)) != Direction::Unstated;
     if is_vague && !choices.has(Role::Callee) && !sheet.rows.iter().all(is_stated) {
         let help = choices.hints.exchange_columns;

@@ -1,6 +1,7 @@
 //! One application of a list. What its rows do not state stays open here.
 
 use super::protections::{Copies, Protection};
+use super::ranges::Ranges;
 use super::roles::Role;
 use super::sites::Sites;
 use super::suspects::Suspect;
@@ -33,6 +34,7 @@ pub(super) struct Application {
     pub order: Option<u32>,
     pub rto: Option<Span>,
     pub rpo: Option<Span>,
+    pub ranges: Ranges,
     /// The targets that its row leaves to its tier.
     pub open_targets: Vec<Role>,
     /// The work of one person to bring it back, once its dependencies are up.

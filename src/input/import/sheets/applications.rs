@@ -1,20 +1,22 @@
 //! Turns the rows of lists into applications.
 
 use super::application::{Application, UntestedTarget};
+use super::choices::Choices;
 use super::clauses::Method;
-use super::columns::Choices;
 use super::dependencies;
-use super::evidence::{self, Test, Time};
+use super::evidence::{Clock, Test, Time};
+use super::heading::Heading;
 use super::joining::{Source, rows_by_application};
 use super::money;
 use super::names::{key, service_name, service_title};
 use super::phrases::{Phrase, longest};
-use super::protections::{self, Copies, Protection, Statement};
+use super::protections::{Copies, Protection, Statement};
+use super::ranges::Ranges;
 use super::remarks::{
     is_denial, is_none, is_not_applicable, is_plainly_stateless, is_stateless, is_unknown, is_wholly_stateless,
     without_note,
 };
-use super::roles::{ROLES, Role, stems};
+use super::roles::{ROLES, Role};
 use super::sheet::Sheet;
 use super::sites::{self, Geography};
 use super::suspects::Suspect;
@@ -23,7 +25,6 @@ use super::tier_targets;
 use super::tiers;
 use super::values::{Cell, Doubt, Reading};
 use super::vocabulary::stems::Stem;
-use crate::cells::headings::words;
 use crate::import::warnings::{Warnings, label};
 use crate::tabular::cell;
 use hadr_core::phrase::quote;
@@ -33,7 +34,7 @@ use std::collections::{BTreeMap, HashMap};
 
 const CONTRADICTS: &str = "contradicts its row, so the worse of the two counts";
 
-/// Sorted by name, so that nothing which follows depends on the order of the rows.
+/// Returns the applications sorted by name, so that nothing which follows depends on the order of the rows.
 pub(super) fn read(
     sheets: &[Sheet],
     geography: &Geography,
@@ -47,10 +48,16 @@ pub(super) fn read(
         if rows.iter().all(|(_, row)| row.cells.iter().filter(|cell| !cell.trim().is_empty()).count() == 1) {
             warnings.add("these rows have only a name; delete those that are titles or notes", name);
         }
-        applications.push(
-            RowReader { sheets, rows: &rows, choices, warnings, untested_targets: Vec::new(), suspects: Vec::new() }
-                .application(geography),
-        );
+        let mut reader = RowReader {
+            sheets,
+            rows: &rows,
+            choices,
+            warnings,
+            untested_targets: Vec::new(),
+            suspects: Vec::new(),
+            ranges: Ranges::default(),
+        };
+        applications.push(reader.application(geography));
     }
     applications.sort_by_cached_key(|one| key(&one.name));
     add_suspects(sheets, &mut applications);
@@ -68,7 +75,7 @@ pub(super) fn read(
     applications
 }
 
-/// Those of all rows, also of repeated ones and in tables of dependencies.
+/// Gives each application the questions on all its rows, including repeated ones and those in tables of dependencies.
 fn add_suspects(sheets: &[Sheet], applications: &mut [Application]) {
     let positions = dependencies::positions(sheets, applications);
     for sheet in sheets {
@@ -87,6 +94,7 @@ struct RowReader<'r> {
     warnings: &'r mut Warnings,
     untested_targets: Vec<UntestedTarget>,
     suspects: Vec<Suspect>,
+    ranges: Ranges,
 }
 
 impl<'r> RowReader<'r> {
@@ -113,11 +121,12 @@ impl<'r> RowReader<'r> {
             application = self.with_recovery(application, geography);
         }
         self.add_last_test(&mut application);
+        application.ranges = self.ranges;
         application.suspects.append(&mut self.suspects);
         application
     }
 
-    /// No disaster strikes it, and so none says anything about its targets.
+    /// Makes the targets of an application untested, since no disaster strikes its provider.
     fn leave_to_provider(&self, application: &mut Application) {
         application.protection = Some(Protection::Hosted);
         application.details.insert("site".into(), label(self.text(Role::Site)));
@@ -138,8 +147,8 @@ impl<'r> RowReader<'r> {
         self.suspects.push(sheet.suspect(row, role, problem));
     }
 
-    /// A doubt about the first of these cells, which is settled once that value has an answer. A new meaning can itself
-    /// cause the contradiction, so the doubt then passes to the next cell.
+    /// Doubts the first of some cells that contradict each other. A meaning that the user has set can itself cause the
+    /// contradiction, so the doubt then passes to the next cell.
     fn doubt_contradiction(&mut self, roles: &[Role]) {
         let is_as_written = |role: &Role| {
             let (sheet, row) = self.source(*role);
@@ -187,9 +196,7 @@ impl<'r> RowReader<'r> {
         }
         self.recognize_stateless(&mut application);
         self.separate_failover(&mut application);
-        let (sheet, row) = self.source(Role::Recovery);
-        let is_stated_as_measured =
-            sheet.cell(row, Role::Recovery).is_some_and(|cell| stems(cell.heading).has(Stem::Test));
+        let is_stated_as_measured = self.heading_of_work().is_some_and(|heading| heading.stems.has(Stem::Test));
         application.is_work_measured = is_stated_as_measured && application.restore_work().is_some();
         application
     }
@@ -199,7 +206,7 @@ impl<'r> RowReader<'r> {
             result: &self.record(Role::TestResult).unwrap_or_default(),
             date: &self.record(Role::TestDate).unwrap_or_default(),
             recovery_time: self.time_achieved(Role::TestRecovery),
-            clock: evidence::clock(self.header(Role::TestRecovery), self.choices),
+            clock: self.heading(Role::TestRecovery).and_then(|heading| Clock::of(heading, self.choices)),
             data_loss: self.time_achieved(Role::TestLoss),
         };
         if test.has_unclear_result() && !application.is_hosted() {
@@ -210,7 +217,7 @@ impl<'r> RowReader<'r> {
 
     fn time_achieved(&mut self, role: Role) -> Option<Time<'r>> {
         let value = self.value(role, Cell::duration).flatten()?;
-        Some(Time { value, header: self.header(role), is_measured: !self.is_estimate(role) })
+        Some(Time { value, header: &self.heading(role)?.text, is_measured: !self.is_estimate(role) })
     }
 
     fn is_estimate(&self, role: Role) -> bool {
@@ -218,13 +225,18 @@ impl<'r> RowReader<'r> {
         sheet.columns.has_variant(role)
     }
 
-    /// Empty without such a column.
-    fn header(&self, role: Role) -> &'r str {
+    fn heading(&self, role: Role) -> Option<&'r Heading> {
         let (sheet, _) = self.source(role);
-        sheet.columns.first(role).map_or("", |column| &sheet.header[column])
+        sheet.heading(role)
     }
 
-    /// Which of several backups leave the site is a question only if the RPO depends on it.
+    /// Returns the header above the work of the application, or `None` if no cell states any.
+    fn heading_of_work(&self) -> Option<&'r Heading> {
+        let (sheet, row) = self.source(Role::Recovery);
+        sheet.cell(row, Role::Recovery).map(|cell| cell.heading)
+    }
+
+    /// Asks which of several backups leave the site, if the RPO depends on it.
     fn doubt_open_intervals(&mut self, application: &Application) {
         let Some(Span(rpo)) = application.rpo else { return };
         for role in [Role::Protection, Role::BackupInterval] {
@@ -241,7 +253,7 @@ impl<'r> RowReader<'r> {
         }
     }
 
-    /// The cells that reports show.
+    /// Returns the cells that reports show.
     fn records(&self) -> BTreeMap<String, String> {
         let is_shown =
             |role: Role| role.is_record() && role != Role::TeamSize || role.is_of_test() && !self.is_estimate(role);
@@ -249,7 +261,7 @@ impl<'r> RowReader<'r> {
         roles.filter_map(|(role, word, _)| Some((word.replace('-', "_"), self.record(*role)?))).collect()
     }
 
-    /// A time gets the unit of its header.
+    /// Returns a cell as reports show it. A time gets the unit of its header.
     fn record(&self, role: Role) -> Option<String> {
         let (sheet, row) = self.source(role);
         let mut cell = sheet.cell(row, role)?;
@@ -265,11 +277,9 @@ impl<'r> RowReader<'r> {
         }
     }
 
-    /// What the cells about its protection say together.
+    /// Returns what the cells about its protection say together.
     fn copies(&mut self) -> Copies {
-        let (sheet, _) = self.source(Role::Protection);
-        let column = sheet.columns.first(Role::Protection);
-        let subject = column.and_then(|column| protections::subject(&sheet.header[column]));
+        let subject = self.heading(Role::Protection).and_then(|heading| heading.notation().method);
         let mut copies = self.copies_in(Role::Protection, subject, Cell::protection);
         let mut others = self.copies_in(Role::BackupInterval, Some(Method::Backups), Cell::schedule);
         // Beside the protection `backup`, continuous backups are no replica, and a lag is a contradiction.
@@ -305,7 +315,7 @@ impl<'r> RowReader<'r> {
         copies
     }
 
-    /// Without a protection, the interval of the backups may describe one.
+    /// Returns the role of the cell that describes its protection. That may be the interval of the backups.
     fn role_of_protection(&self) -> Role {
         if self.text(Role::Protection).is_empty() { Role::BackupInterval } else { Role::Protection }
     }
@@ -384,7 +394,7 @@ impl<'r> RowReader<'r> {
         }
     }
 
-    /// One that cannot be read is added to `untested_targets`.
+    /// Reads a target. One that cannot be read is added to the untested targets.
     fn target(&mut self, role: Role, tier: Option<u32>) -> Option<Span> {
         let is_uncalculated = |(sheet, row): &&Source| {
             sheet
@@ -416,7 +426,7 @@ impl<'r> RowReader<'r> {
         tier_targets::is_open(self.source(role), role)
     }
 
-    /// The row in a table of tiers, if the application leaves its target open.
+    /// Returns the row in a table of tiers, if the application leaves its target open.
     fn row_of_tier(&mut self, role: Role, tier: Option<u32>) -> Option<Source<'r>> {
         let tier = tier?;
         if !self.leaves_open(role) {
@@ -433,14 +443,14 @@ impl<'r> RowReader<'r> {
         Some(source)
     }
 
-    /// Tables can differ if one has the sum for all servers.
+    /// Returns the largest size that the tables state. They can differ if one has the sum for all servers.
     fn size(&mut self, role: Role) -> Option<String> {
         let first = self.value(role, Cell::size).flatten();
         let others = self.rows[1..].iter().filter_map(|(sheet, row)| sheet.cell(row, role)?.size().ok()?);
         others.chain(first).max_by(|a, b| a.bytes.total_cmp(&b.bytes)).map(|size| size.text)
     }
 
-    /// The text and the heading of each cell that is read, except the name.
+    /// Returns the text and the header of each cell that is read, except the name.
     fn details(&self) -> impl Iterator<Item = (&'r str, &'r str)> + use<'r> {
         self.rows.iter().flat_map(|&(sheet, row)| {
             let is_detail = move |column: &usize| sheet.columns.role_of(*column).is_some_and(|role| role != Role::Name);
@@ -450,12 +460,10 @@ impl<'r> RowReader<'r> {
     }
 
     fn is_time_to_restore(&self) -> bool {
-        let (sheet, row) = self.source(Role::Recovery);
-        let cell = sheet.cell(row, Role::Recovery);
-        cell.is_some_and(|cell| words(cell.heading).iter().any(|word| word.starts_with("restor")))
+        self.heading_of_work().is_some_and(|heading| heading.notation().is_of_restore)
     }
 
-    /// The first row that fills the column of a role.
+    /// Returns the first row that fills the column of a role.
     fn source(&self, role: Role) -> Source<'r> {
         *self.rows.iter().find(|(sheet, row)| !sheet.text(row, role).is_empty()).unwrap_or(&self.rows[0])
     }
@@ -473,7 +481,14 @@ impl<'r> RowReader<'r> {
         let (sheet, row) = source;
         let mut cell = sheet.cell(row, role)?;
         let value = read(&mut cell);
-        let subject = || format!("{} under {}", quote(cell.text), quote(cell.heading));
+        let subject = || format!("{} under {}", quote(cell.text), quote(&cell.heading.text));
+        let range = cell.range.filter(|_| cell.doubts.len() == 1);
+        match role {
+            Role::Rto => self.ranges.rto = range,
+            Role::Rpo => self.ranges.rpo = range,
+            Role::Recovery => self.ranges.work = range,
+            _ => {}
+        }
         if let Err(reason) = value {
             self.suspects.push(sheet.question(row, role, reason));
         }

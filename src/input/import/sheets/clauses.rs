@@ -191,6 +191,16 @@ impl Clause {
             && !(self.any(Term::is_local) && self.is_remote())
     }
 
+    /// Whether it states backups that leave the site, and has no known term that is about anything else.
+    pub fn is_only_of_backups(&self) -> bool {
+        self.method == Some(Method::Backups)
+            && !self.is_ambiguous
+            && !self.is_local()
+            && self.periods.len() <= 1
+            && self.times.is_empty()
+            && self.all(|term| matches!(term, Unknown | Snapshot) || belongs(term, Method::Backups))
+    }
+
     fn link_to(&self, last: &Self) -> Link {
         match (last.method, self.method) {
             // In `Daily backup, replicated offsite`, it is the backup that is replicated.

@@ -1,7 +1,7 @@
 //! Adds the dependencies that tables state, to a list of applications or to imported services.
 
 use super::application::Application;
-use super::columns::Choices;
+use super::choices::Choices;
 use super::mistakes::Mistakes;
 use super::names::key;
 use super::remarks::{is_none, is_unknown, without_note};

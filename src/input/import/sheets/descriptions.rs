@@ -1,9 +1,9 @@
 //! Reads what it can of a column that describes protections in free text, and doubts the cells that it cannot read.
 
-use super::columns::Choices;
+use super::choices::Choices;
 use super::names::key;
 use super::phrases::{Phrase, has_capital_m, longest};
-use super::protections::{Meaning, proposal};
+use super::protections::{Meaning, is_name, is_single_part, proposal};
 use super::roles::Role;
 use super::sheet::Sheet;
 use hadr_core::spelling::folded;
@@ -22,24 +22,20 @@ pub(super) fn propose_meanings(sheet: &mut Sheet, choices: &Choices) {
         let Some(Meaning { text, is_denial }) = proposal(cell.text) else { continue };
         let mut suspect = sheet.suspect(row, role, &format!("is taken for `{text}`"));
         // What a denial denies is too easily misread for the one step to confirm it.
-        (suspect.meaning, suspect.is_proposed) = (Some(text), !is_denial);
-        sheet.rows[position].set(column, text);
+        suspect.is_proposed = !is_denial;
+        sheet.rows[position].set(column, &text);
+        suspect.meaning = Some(text);
         sheet.rows[position].suspects.push(suspect);
     }
 }
 
-/// Keeps only the schedule of a description that is not understood, and nothing where the rows of an application differ.
+/// Keeps only the schedule of a description that is not understood, and nothing where the rows of an application
+/// differ.
 pub(super) fn clear_unclear(sheets: &mut [Sheet]) {
-    for role in [Role::Protection, Role::BackupInterval] {
-        let mut texts: HashMap<String, HashSet<String>> = HashMap::new();
-        for sheet in sheets.iter().filter(|sheet| sheet.columns.first(role).is_some()) {
-            for row in &sheet.rows {
-                texts.entry(key(sheet.text(row, Role::Name))).or_default().insert(folded(sheet.text(row, role)));
-            }
-        }
-        for sheet in sheets.iter_mut() {
+    let disputed = disputed_descriptions(sheets);
+    for sheet in sheets {
+        for role in [Role::Protection, Role::BackupInterval] {
             let Some(column) = sheet.columns.first(role) else { continue };
-            let is_described = sheet.has_descriptions && role == Role::Protection;
             for position in 0..sheet.rows.len() {
                 let row = &sheet.rows[position];
                 let text = sheet.text(row, role);
@@ -48,21 +44,46 @@ pub(super) fn clear_unclear(sheets: &mut [Sheet]) {
                     Some(mut cell) => cell.schedule().is_err() && !is_faulty_time(text),
                     None => false,
                 };
-                let is_disputed = is_described && texts[&key(sheet.text(row, Role::Name))].len() > 1;
-                if !text.is_empty() && (is_unclear || is_disputed) {
-                    let every = longest(Phrase::read(text).periods).filter(|every| every.0 > 0.0 && !is_disputed);
-                    let kept = every.map_or_default(|every| format!("backup every {every}"));
-                    let reading = if kept.is_empty() { "empty" } else { &format!("a {kept}") };
-                    let suspect = sheet.suspect(row, role, &format!("is unclear, and counts as {reading}"));
-                    sheet.rows[position].set(column, &kept);
-                    sheet.rows[position].suspects.push(suspect);
+                let is_disputed = role == Role::Protection && disputed.contains(&key(sheet.text(row, Role::Name)));
+                if text.is_empty() || !(is_unclear || is_disputed) {
+                    continue;
                 }
+                let phrase = Phrase::read(text);
+                let every = longest(phrase.periods.iter().copied()).filter(|every| every.0 > 0.0 && !is_disputed);
+                let kept = every.map_or_default(|every| format!("backup every {every}"));
+                let reading = if kept.is_empty() { "empty" } else { &format!("a {kept}") };
+                let mut suspect = sheet.suspect(row, role, &format!("is unclear, and counts as {reading}"));
+                // Whatever `Acme every 6 h` copies, that copy can be 6 h old.
+                suspect.is_favorable = every.is_some() && phrase.periods.len() == 1 && is_single_part(text);
+                sheet.rows[position].set(column, &kept);
+                sheet.rows[position].suspects.push(suspect);
             }
         }
     }
 }
 
-/// `1M`, `02h00` or `4` is left unreadable, since the whole column is probably written in that way.
+/// Returns the keys of the applications whose rows describe their protection differently. There are none if most cells
+/// only name a method, since rows that differ in that are different applications.
+fn disputed_descriptions(sheets: &[Sheet]) -> HashSet<String> {
+    let mut texts: HashMap<String, HashSet<String>> = HashMap::new();
+    let mut stated = Vec::new();
+    for sheet in sheets.iter().filter(|sheet| sheet.columns.first(Role::Protection).is_some()) {
+        for row in &sheet.rows {
+            texts
+                .entry(key(sheet.text(row, Role::Name)))
+                .or_default()
+                .insert(folded(sheet.text(row, Role::Protection)));
+            stated.extend(sheet.cell(row, Role::Protection).map(|cell| cell.text));
+        }
+    }
+    if stated.len() < 2 || 2 * stated.iter().filter(|text| is_name(text)).count() >= stated.len() {
+        return HashSet::new();
+    }
+    texts.into_iter().filter(|(_, texts)| texts.len() > 1).map(|(name, _)| name).collect()
+}
+
+/// Whether a text is a time such as `1M`, `02h00` or `4`. It is left unreadable, since the whole column is probably
+/// written in that way.
 fn is_faulty_time(text: &str) -> bool {
     has_capital_m(text) || !Phrase::read(text).words.iter().any(|word| word.contains(char::is_alphabetic))
 }

@@ -34,11 +34,12 @@ pub(super) fn check_cells(sheets: &mut [Sheet], warnings: &mut Warnings) {
 }
 
 fn suspects(sheet: &Sheet, row: &Row, names: &HashSet<String>, warnings: &mut Warnings) -> Vec<Suspect> {
+    let name = sheet.text(row, Role::Name);
     let mut suspects = Vec::new();
     for (role, column) in sheet.columns.iter() {
         let text = cell(&row.cells, column);
         if role.is_dependency() {
-            suspects.extend(of_dependencies(text, &sheet.header[column], names));
+            suspects.extend(of_dependencies(text, &sheet.header[column], name, names));
             continue;
         }
         let Some(doubt) = of_value(sheet, row, role) else { continue };
@@ -52,12 +53,23 @@ fn suspects(sheet: &Sheet, row: &Row, names: &HashSet<String>, warnings: &mut Wa
             suspects.push(sheet.suspect_in(row, Role::Protection, column, problem));
         }
         // The remark of `4 h / 1 h (weekdays)` may be on both.
-        suspects.extend(sheet.columns.roles_of(column).map(|role| sheet.suspect_in(row, role, column, problem)));
+        for affected in sheet.columns.roles_of(column) {
+            let mut suspect = sheet.suspect_in(row, affected, column, problem);
+            match doubt {
+                Doubt::Unknown => suspect.row = Some(name.into()),
+                Doubt::WordsOnBackups => suspect.is_favorable = true,
+                Doubt::LowerEnd | Doubt::UpperEnd if sheet.headings[column].pair.is_none() => {
+                    suspect.range_cell = Some(format!("{} under {}", quote(text), quote(&sheet.header[column])));
+                }
+                _ => {}
+            }
+            suspects.push(suspect);
+        }
     }
     suspects
 }
 
-fn of_dependencies(text: &str, header: &str, names: &HashSet<String>) -> Vec<Suspect> {
+fn of_dependencies(text: &str, header: &str, row_name: &str, names: &HashSet<String>) -> Vec<Suspect> {
     let is_known = |name: &str| names.contains(&key(name));
     let mut suspects = Vec::new();
     for name in dependencies::names(text, &is_known) {
@@ -69,7 +81,8 @@ fn of_dependencies(text: &str, header: &str, names: &HashSet<String>) -> Vec<Sus
             Suspect::new(Role::Needs, name, format!("{} under {} {problem}", quote(name), quote(header)))
         };
         if is_unknown(name) {
-            suspects.push(suspect(Doubt::Unknown).read_as("none").favorable());
+            suspects
+                .push(Suspect { row: Some(row_name.into()), ..suspect(Doubt::Unknown).read_as("none").favorable() });
         } else if without_note(name) != name {
             suspects.push(suspect(Doubt::Remark).read_as(&quote(without_note(name))));
         }

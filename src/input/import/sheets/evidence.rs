@@ -1,17 +1,19 @@
 //! Lets the last test of an application count: a measured time replaces a guess, and any better time.
 //!
-//! A measured recovery may include waits that are simulated too, and one measured loss is no worst case, so each is a doubt.
-//! An estimate counts in the same way, but is no test.
+//! A measured recovery may include waits that are simulated too, and one measured loss is no worst case, so each is a
+//! doubt. An estimate counts in the same way, but is no test.
 
 use super::application::Application;
-use super::columns::Choices;
+use super::choices::Choices;
 use super::guesses::GUESSED_DELAY;
+use super::heading::Heading;
 use super::protections::Protection;
 use super::roles::Role;
 use super::suspects::Suspect;
-use super::vocabulary::cells::{TEST_RESULTS, TestResult};
+use super::vocabulary::cells::{FAIL_MARKS, PASS_MARKS, TEST_RESULTS, TestResult};
 use crate::cells::headings::words;
 use hadr_core::phrase::quote;
+use hadr_core::seconds::MINUTE;
 use hadr_core::value::Span;
 use hadr_results::estate::FAILED_TEST;
 use std::collections::HashMap;
@@ -19,20 +21,29 @@ use std::collections::HashMap;
 /// The meanings of a column of measured recovery times. The first holds until the user chooses.
 pub(super) const CLOCKS: [&str; 2] = ["only the work", "from the disaster"];
 
+/// The interval of the logs that stand for a loss of 0 in a row that has only backups.
+const SHORTEST_LOG_INTERVAL: Span = Span(MINUTE);
+
+/// What a measured recovery time counts.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Clock {
     Work,
     SinceDisaster,
 }
 
-/// What the measured recovery times under a header count. None unless the user or the header itself says so.
-pub(super) fn clock(header: &str, choices: &Choices) -> Option<Clock> {
-    let meaning = choices.meaning(Role::TestRecovery, header);
-    let words = meaning.unwrap_or(header).to_lowercase();
-    if words.contains(CLOCKS[1]) {
-        Some(Clock::SinceDisaster)
-    } else {
-        (meaning.is_some() || words.contains(CLOCKS[0])).then_some(Clock::Work)
+impl Clock {
+    /// Returns the clock that a header or an answer names.
+    pub fn stated_in(text: &str) -> Option<Self> {
+        let text = text.to_lowercase();
+        [Self::SinceDisaster, Self::Work].into_iter().find(|clock| text.contains(CLOCKS[*clock as usize]))
+    }
+
+    /// Returns what the times under a header count, or `None` unless the user or the header itself says so.
+    pub fn of(heading: &Heading, choices: &Choices) -> Option<Self> {
+        match choices.meaning(Role::TestRecovery, &heading.text) {
+            Some(answer) => Some(Self::stated_in(answer).unwrap_or(Self::Work)),
+            None => heading.notation().clock,
+        }
     }
 }
 
@@ -56,9 +67,9 @@ pub(super) struct Time<'c> {
 impl Test<'_> {
     /// Whether the result is neither a pass, nor a failure, nor no test.
     pub fn has_unclear_result(&self) -> bool {
-        !self.result.is_empty()
-            && !says_failed(self.result)
-            && TEST_RESULTS.get(&self.result.to_lowercase()) != Some(TestResult::Harmless)
+        let results = test_results(self.result);
+        let is_harmless = !results.is_empty() && results.iter().all(Option::is_some);
+        !self.result.is_empty() && !says_failed(self.result) && !is_harmless
     }
 
     pub fn apply(&self, one: &mut Application) {
@@ -80,10 +91,16 @@ impl Test<'_> {
                 one.suspects.push(time.suspect(Role::TestRecovery, problem).read_as(CLOCKS[0]).proposed());
             }
         }
-        if let Some(loss) = self.data_loss
-            && set_loss(one, loss)
-            && loss.is_measured
-        {
+        let Some(loss) = self.data_loss else { return };
+        if loss.value.0 == 0.0 && has_only_guessed_interval(one) {
+            // That refutes the guess, but no backup can promise it, so a miss rests on this question too.
+            one.has_logs = true;
+            one.log_interval = Some(SHORTEST_LOG_INTERVAL);
+            let reading = format!("log backups every {SHORTEST_LOG_INTERVAL}");
+            let suspect =
+                loss.suspect(Role::TestLoss, &format!("has a 0 beside backups, which is taken for {reading}"));
+            one.suspects.push(suspect.read_as("the most that is lost"));
+        } else if set_loss(one, loss) && loss.is_measured {
             let suspect = loss.suspect(Role::TestLoss, "is taken for the age of the newest copy");
             one.suspects.push(suspect.read_as("the most that is lost").favorable());
         }
@@ -91,14 +108,25 @@ impl Test<'_> {
 }
 
 impl Time<'_> {
-    /// All rows of its column share it, and one answer settles it.
+    /// Returns a question that all rows of its column share, and that one answer settles.
     fn suspect(&self, role: Role, problem: &str) -> Suspect {
         Suspect::new(role, self.header, format!("{} {problem}", quote(self.header)))
     }
 }
 
+/// Returns what each word or mark of a text says about a test, with `None` for one that is not known.
+pub(super) fn test_results(text: &str) -> Vec<Option<TestResult>> {
+    TEST_RESULTS.classify(&words(&text.replace(PASS_MARKS, " pass ").replace(FAIL_MARKS, " fail ")))
+}
+
 fn says_failed(text: &str) -> bool {
-    TEST_RESULTS.classify(&words(text)).contains(&Some(TestResult::Failed))
+    test_results(text).contains(&Some(TestResult::Failed))
+}
+
+/// Whether the list protects an application with backups, but does not say how often its newest copy is made.
+fn has_only_guessed_interval(one: &Application) -> bool {
+    let interval = if one.has_logs { one.log_interval } else { one.backup_interval };
+    one.protection == Some(Protection::Backup) && interval.is_none()
 }
 
 /// Derives the work of each application from a time since the disaster: it begins after the guessed delay, once its
@@ -116,7 +144,7 @@ pub(super) fn remove_waits(applications: &mut [Application]) {
     }
 }
 
-/// A time that is too long for the work also delays the other applications of its team.
+/// Gives a whole team the question on what a measured time counts, since too long a time also delays its other work.
 pub(super) fn share_doubts_in_teams(applications: &mut [Application]) {
     let is_on_clock = |suspect: &&Suspect| suspect.reading.as_deref() == Some(CLOCKS[0]);
     let mut by_team = HashMap::new();
@@ -130,12 +158,12 @@ pub(super) fn share_doubts_in_teams(applications: &mut [Application]) {
     }
 }
 
-/// A restore that copies data takes a guessed time, even if its work is stated.
+/// Whether a measured time counts. It always does for a restore that copies data, since that takes a guessed time.
 fn replaces_work(measured: Span, one: &Application) -> bool {
     counts(measured, one.recovery) || !one.has_failover() && one.copies_data()
 }
 
-/// One test does not shorten a stated time.
+/// Makes a time the work of an application, unless a longer one is stated.
 fn set_work(one: &mut Application, time: Span) {
     one.recovery = Some(Span(one.recovery.map_or(time.0, |stated| stated.0.max(time.0))));
     one.is_work_measured |= !one.has_failover();
@@ -145,7 +173,7 @@ fn counts(measured: Span, stated: Option<Span>) -> bool {
     stated.is_none_or(|stated| stated.0 < measured.0)
 }
 
-/// Returns whether the loss counts.
+/// Makes a loss the lag or the interval of an application, unless a longer one is stated. Returns whether it has.
 fn set_loss(one: &mut Application, Time { value: loss, is_measured, .. }: Time) -> bool {
     // No backup loses nothing. Only a synchronous replica can promise that, whereas one test may do so by chance.
     if loss.0 == 0.0 && one.protection.is_none() && one.sites.has_recovery_site {

@@ -16,7 +16,7 @@ pub(super) type Source<'s> = (&'s Sheet<'s>, &'s Row);
 /// The positions of the tables that form one list: by the same headers, by mostly the same names, or as one table for
 /// each tier. None if that would leave out a rival. A table without targets is no rival of one that has them.
 pub(super) fn one_list(tables: &[Sheet]) -> Option<BTreeSet<usize>> {
-    let has_targets = |at: &usize| tables[*at].columns.roles().any(Role::is_target);
+    let has_targets = |at: &usize| tables[*at].columns.has_target();
     let headers: Vec<_> = tables.iter().map(read_headers).collect();
     let names: Vec<_> = tables.iter().map(names).collect();
     let tiers: Vec<_> = tables.iter().map(stated_tiers).collect();
@@ -153,7 +153,10 @@ fn agree(one: Source, other: Source, role: Role) -> bool {
             // The larger of a stated size and a sum is taken.
             Role::Memory | Role::DataSize if has_sums => true,
             // The header may hold the unit.
-            _ => one.text == other.text && (one.heading == other.heading || one.text.contains(char::is_alphabetic)),
+            _ => {
+                one.text == other.text
+                    && (one.heading.text == other.heading.text || one.text.contains(char::is_alphabetic))
+            }
         },
         (one, other) => one.is_none() && other.is_none(),
     }

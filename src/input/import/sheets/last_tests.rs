@@ -1,6 +1,6 @@
 //! Lets only the latest test of an application count, if several rows have one.
 
-use super::columns::Choices;
+use super::choices::Choices;
 use super::names::key;
 use super::roles::Role;
 use super::sheet::Sheet;

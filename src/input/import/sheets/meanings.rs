@@ -3,8 +3,9 @@
 //! A meaning that is set replaces the text of its cells, so every reader takes it as if the list had said so.
 
 use super::application::Application;
-use super::columns::Choices;
+use super::choices::Choices;
 use super::evidence::{self, Clock};
+use super::heading::Heading;
 use super::names::key;
 use super::protections::{Copies, Protection, Statement};
 use super::remarks::{is_denial, is_none, is_not_applicable, is_stateless, is_unknown};
@@ -14,9 +15,9 @@ use super::sites::is_provider;
 use super::suspects::confirmation;
 use super::values::{Cell, NOT_UNDERSTOOD};
 use super::vocabulary::cells::Direction;
+use super::{row_answers, tier_tables};
 use crate::import::hints::Hints;
 use crate::import::warnings::Warnings;
-use crate::tabular::cell;
 use hadr_core::phrase::{quote, some_of};
 use hadr_core::shell::shell_option;
 use hadr_core::spelling::folded;
@@ -25,7 +26,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 /// One distinct text in the columns of a role.
 pub(super) struct Value {
     pub role: Role,
-    /// As its first cell has it.
+    /// The text as its first cell has it, and the rows if an answer is limited to them.
     pub text: String,
     pub count: usize,
     /// The meaning of a site can depend on its row.
@@ -33,7 +34,7 @@ pub(super) struct Value {
     /// Why it is a question, if it is one.
     pub problem: Option<String>,
     /// The meaning that confirms it, unless that is its own text.
-    pub answer: Option<&'static str>,
+    pub answer: Option<String>,
     /// The meaning that the confirmation of the reading gives it. None if that leaves it open.
     pub proposal: Option<String>,
     /// Whether it names a primary site, other than that of a provider.
@@ -64,7 +65,7 @@ impl Value {
     }
 }
 
-/// What a value of this role is usually set to.
+/// Returns what a value of this role is usually set to.
 pub(super) fn usual(role: Role) -> &'static [&'static str] {
     match role {
         Role::Tier => &["0", "1", "2", "3", "4", "5"],
@@ -99,15 +100,7 @@ pub(super) fn usual(role: Role) -> &'static [&'static str] {
 
 /// Replaces the values that the user has set, and the names that a table of tiers defines.
 pub(super) fn apply(sheets: &mut [Sheet], choices: &Choices) {
-    let mut tiers = HashMap::new();
-    for sheet in sheets.iter().filter(|sheet| sheet.is_lookup()) {
-        let beside = sheet.columns.first(Role::Tier).map(|column| column + 1);
-        for (row, column) in sheet.rows.iter().zip(beside.filter(|at| !sheet.columns.is_read(*at)).into_iter().cycle())
-        {
-            tiers.insert(folded(cell(&row.cells, column)), sheet.text(row, Role::Tier).to_owned());
-        }
-    }
-    tiers.retain(|name, _| name.contains(char::is_alphabetic));
+    let tiers = tier_tables::defined_names(sheets.iter());
     for sheet in sheets {
         for (role, column) in sheet.columns.iter().filter(|(role, _)| role.takes_meanings()) {
             for row in &mut sheet.rows {
@@ -121,7 +114,7 @@ pub(super) fn apply(sheets: &mut [Sheet], choices: &Choices) {
     }
 }
 
-/// A meaning must itself be understood, since nothing asks about it again.
+/// Returns an error if a meaning is not itself understood, since nothing asks about it again.
 pub(super) fn check(
     sheets: &[Sheet],
     values: &[Value],
@@ -138,6 +131,7 @@ pub(super) fn check(
             |sheet: &Sheet| sheet.rows.iter().any(|row| sheet.columns.iter().any(|(_, column)| is_in(row, column)));
         role == Role::Needs && text.contains("->") || sheets.iter().any(has_it)
     };
+    let no_heading = Heading::read("");
     for &(role, text, meaning) in &choices.values {
         let is_of_column = role.has_meanings() || role == Role::TestRecovery;
         let is_header = sheets.iter().flat_map(|sheet| &sheet.header).any(|header| folded(header) == folded(text));
@@ -146,7 +140,7 @@ pub(super) fn check(
         } else {
             meaning == text || is_written(role, text)
         };
-        let mut cell = Cell { text: meaning, heading: "", is_comma_separated: false, doubts: Vec::new() };
+        let mut cell = Cell::new(meaning, &no_heading);
         let is_read = match role {
             Role::Tier | Role::Order => cell.tier().is_ok(),
             Role::Protection => cell.protection().is_ok(),
@@ -176,7 +170,7 @@ pub(super) fn check(
     Ok(())
 }
 
-/// In the order of their roles, and then of their texts.
+/// Returns the distinct values in the order of their roles, and then of their texts.
 pub(super) fn values(sheets: &[Sheet], applications: &[Application], choices: &Choices) -> Vec<Value> {
     let by_name: HashMap<String, &Application> = applications.iter().map(|one| (key(&one.name), one)).collect();
     let mut values = BTreeMap::new();
@@ -202,12 +196,12 @@ pub(super) fn values(sheets: &[Sheet], applications: &[Application], choices: &C
         }
         // All measured times of a column have one meaning, so its header stands for them.
         let role = Role::TestRecovery;
-        let Some(text) = sheet.columns.first(role).map(|column| sheet.header[column].clone()) else { continue };
-        let identity = (role, folded(&text));
+        let Some(heading) = sheet.heading(role) else { continue };
         let count = sheet.rows.iter().filter(|row| sheet.cell(row, role).is_some()).count();
-        let meanings =
-            BTreeSet::from([evidence::CLOCKS[evidence::clock(&text, choices).unwrap_or(Clock::Work) as usize].into()]);
-        values.entry(identity).or_insert(Value { meanings, ..Value::new(role, &text) }).count += count;
+        let clock = Clock::of(heading, choices).unwrap_or(Clock::Work);
+        let meanings = BTreeSet::from([evidence::CLOCKS[clock as usize].into()]);
+        let value = Value { meanings, ..Value::new(role, &heading.text) };
+        values.entry((role, folded(&heading.text))).or_insert(value).count += count;
     }
     add_questions(&mut values, applications, choices);
     values.into_values().collect()
@@ -216,21 +210,27 @@ pub(super) fn values(sheets: &[Sheet], applications: &[Application], choices: &C
 /// Marks the open questions, and adds those of the other roles, with the texts that have been answered.
 fn add_questions(values: &mut BTreeMap<(Role, String), Value>, applications: &[Application], choices: &Choices) {
     let mut rows: HashMap<(Role, String), BTreeSet<&str>> = HashMap::new();
+    let mut answered_rows: HashMap<(Role, String), BTreeSet<&str>> = HashMap::new();
     for one in applications {
         for suspect in &one.suspects {
             let (role, text) = &suspect.value;
             let identity = (*role, folded(text));
             rows.entry(identity.clone()).or_default().insert(&one.name);
+            answered_rows.entry(identity.clone()).or_default().extend(suspect.row.as_deref());
             let value = values.entry(identity).or_insert_with(|| Value::new(*role, text));
-            value.answer = value.answer.or(suspect.meaning);
+            value.answer = value.answer.take().or_else(|| suspect.meaning.clone());
             // Any answer settles all doubts about a value, so all must be proposals.
             let is_proposed = suspect.is_proposed && (value.problem.is_none() || value.proposal.is_some());
-            value.proposal = is_proposed.then(|| value.answer.unwrap_or(text).into());
+            value.proposal = is_proposed.then(|| value.answer.as_ref().unwrap_or(text).clone());
             value.problem.get_or_insert_with(|| suspect.doubt.clone());
             if let Some(reading) = &suspect.reading {
                 value.meanings = BTreeSet::from([reading.clone()]);
             }
         }
+    }
+    for (identity, rows) in &answered_rows {
+        let value = values.get_mut(identity).expect("each question has a value");
+        value.text = row_answers::shown(&value.text, rows);
     }
     for (identity, value) in values.iter_mut().filter(|(_, value)| value.count == 0) {
         value.count = rows.get(identity).map_or(0, BTreeSet::len);
@@ -244,9 +244,13 @@ fn add_questions(values: &mut BTreeMap<(Role, String), Value>, applications: &[A
         let meanings = BTreeSet::from([if meaning == text { "confirmed" } else { meaning }.into()]);
         values.entry((role, folded(text))).or_insert(Value { meanings, ..Value::new(role, text) });
     }
+    for answer in &choices.row_answers {
+        let meanings = BTreeSet::from([if answer.meaning.is_empty() { "confirmed" } else { answer.meaning }.into()]);
+        values.insert((answer.role, folded(answer.whole)), Value { meanings, ..Value::new(answer.role, answer.whole) });
+    }
 }
 
-/// Lines for people. The questions also become warnings.
+/// Returns the values as lines for people. The questions also become warnings.
 pub(super) fn describe(values: &[Value], hints: &Hints, warnings: &mut Warnings) -> Vec<String> {
     let mut lines = Vec::new();
     for of_role in values.chunk_by(|one, next| one.role == next.role) {
@@ -256,7 +260,7 @@ pub(super) fn describe(values: &[Value], hints: &Hints, warnings: &mut Warnings)
             let count = if value.count > 0 { format!(" ({})", value.count) } else { String::new() };
             lines.push(format!("  {}{count}: {}{mark}", value.quoted(), value.meaning()));
             if let Some(problem) = &value.problem {
-                let option = shell_option("--value", &confirmation(value.role, &value.text, value.answer));
+                let option = shell_option("--value", &confirmation(value.role, &value.text, value.answer.as_deref()));
                 lines.push(format!("    {problem}{}", hints.answer.replace("{}", &option)));
             }
         }

@@ -1,4 +1,4 @@
-//! The mistakes in tables, and the options that would get past them.
+//! Collects the mistakes that leave no table to read.
 
 const MAX_MISTAKES: usize = 20;
 
@@ -6,14 +6,6 @@ const MAX_MISTAKES: usize = 20;
 #[derive(Default)]
 pub(in crate::import) struct Mistakes {
     pub messages: Vec<String>,
-    pub remedies: Vec<Remedy>,
-}
-
-#[derive(PartialEq)]
-pub(in crate::import) enum Remedy {
-    /// The role and the name of `--column`.
-    Column(&'static str, String),
-    Sheet(String),
 }
 
 impl Mistakes {
@@ -33,6 +25,6 @@ impl Mistakes {
 
 impl From<String> for Mistakes {
     fn from(mistake: String) -> Self {
-        Self { messages: vec![mistake], ..Self::default() }
+        Self { messages: vec![mistake] }
     }
 }

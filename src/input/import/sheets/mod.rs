@@ -6,13 +6,16 @@
 //! | `search` | finds the tables to read in a file |
 //! | `joining` | decides which tables form one list, and which of their rows one application |
 //! | `related`, `last_tests` | join a table that has the names of the list, and keep the latest test |
-//! | `roles`, `columns` | say which roles a header may have, and which row is a header |
+//! | `header`, `two_rows`, `kinds` | find the header of a table, merge its two rows, and tell the kind of the table |
+//! | `heading`, `roles` | parse the header of one column, once: the roles that it may have, and its units |
 //! | `reading` | gives each column its role, as known, proposed or asked |
+//! | `samples`, `context`, `choices` | tell the reading what the cells, the other tables and the user say |
+//! | `columns` | holds the result of the reading |
 //! | `proposal` | shows what is proposed, and confirms it in one step |
 //! | `sheet` | reads the rows of a table |
 //! | `tier_tables`, `tier_targets` | find the tables of tiers, and the row that gives an application its target |
 //! | `teams` | names the teams, and finds their sizes |
-//! | `tidy`, `titles` | leave out totals, columns of free text, section headings and footnotes |
+//! | `tidy`, `titles` | leave out totals, section headings and footnotes |
 //! | `servers`, `descriptions` | add the sizes of servers, and keep what is clear of protections in free text |
 //! | `supplements`, `sites` | check the columns of sites, tests and failover times, and tell what lies in an application's own site |
 //! | `appearance` | warns of cells that are hidden, struck through or not calculated |
@@ -22,10 +25,12 @@
 //! | `doubts` | puts the verdicts in doubt that rest on a cell which is not understood whole |
 //! | `unread` | lists what is left over, and asks one question about it |
 //! | `meanings` | lists the distinct values of a role, and applies the meanings that the user sets |
+//! | `row_answers` | limits the answer about a cell such as `TBD` to its rows |
+//! | `ranges` | lets a miss be certain if it holds at both ends of a range |
 //! | `evidence` | lets the last test replace a guess, or contradict the list |
 //! | `application`, `applications` | hold one application, and turn rows into them |
 //! | `dependencies`, `short_names`, `unlisted` | resolve the names of callees, among applications or among imported services |
-//! | `mistakes` | collects what leaves no table to read, and the options that would get past it |
+//! | `mistakes` | collects what leaves no table to read |
 //! | `account` | says how each table was understood |
 //! | `survey` | lists the tables and their columns, for a page in which to choose them |
 //! | `review` | warns of what the list leaves open |
@@ -36,14 +41,19 @@ mod account;
 mod appearance;
 mod application;
 mod applications;
+mod choices;
 mod clauses;
 mod columns;
+mod context;
 mod dependencies;
 mod descriptions;
 mod doubts;
 mod evidence;
 mod guesses;
+mod header;
+mod heading;
 mod joining;
+mod kinds;
 mod last_tests;
 mod meanings;
 mod mistakes;
@@ -56,11 +66,14 @@ mod places;
 mod proposal;
 mod protections;
 mod questions;
+mod ranges;
 mod reading;
 mod related;
 mod remarks;
 mod review;
 mod roles;
+mod row_answers;
+mod samples;
 mod search;
 mod servers;
 mod sheet;
@@ -77,6 +90,7 @@ mod tier_targets;
 mod tiers;
 mod times;
 mod titles;
+mod two_rows;
 mod unlisted;
 mod unread;
 mod values;
@@ -87,9 +101,9 @@ use super::warnings::Warnings;
 use super::{Imported, Options};
 pub(super) use account::describe;
 pub(super) use appearance::check_appearance;
-pub(super) use columns::Choices;
+pub(super) use choices::Choices;
 pub(super) use dependencies::connect_services;
-pub(super) use mistakes::{Mistakes, Remedy};
+pub(super) use mistakes::Mistakes;
 use proposal::Proposal;
 pub(super) use search::{Search, forget_gone_columns};
 use sheet::Sheet;
@@ -103,13 +117,14 @@ pub(super) enum Outcome {
     Confirmed(Box<Options>),
 }
 
-/// The scenario for lists of applications, and any tables of their dependencies.
+/// Makes the scenario for lists of applications, and any tables of their dependencies.
 pub(super) fn import(
     sheets: &mut [Sheet],
     choices: &Choices,
     bandwidth: Option<&str>,
     mut warnings: Warnings,
 ) -> Result<Outcome, Mistakes> {
+    let mut options = row_answers::bound_options(sheets, choices);
     tidy::tidy(sheets, choices, &mut warnings);
     check_appearance(sheets, &mut warnings);
     let geography = sites::Geography::of(sheets, choices.options.lost_site.as_deref())?;
@@ -121,6 +136,8 @@ pub(super) fn import(
     }
     dependencies::connect_applications(sheets, &mut applications, choices, &mut warnings)?;
     evidence::remove_waits(&mut applications);
+    let tier_targets = tier_targets::entry(sheets, &applications);
+    ranges::relax(&mut applications);
     let values = meanings::values(sheets, &applications, choices);
     meanings::check(sheets, &values, choices, &mut warnings)?;
     notes.extend(meanings::describe(&values, choices.hints, &mut warnings));
@@ -141,18 +158,22 @@ pub(super) fn import(
     let order = order::Order::of(&applications, &mut warnings);
     let team_sizes = teams::sizes(sheets, &applications, &mut warnings);
     // The scenario keeps the names, so that a new column is a question again.
-    let mut options = choices.options.clone();
     if options.ignores_rest {
         options.ignored.extend(open.parts.drain(..).map(|part| part.name));
     }
     let unread = proposal.add_to(open.entry(sheets, choices, &warnings));
-    let tier_targets = tier_targets::entry(sheets, &applications);
     let outline = write::Outline { unread, tier_targets, title: titles::of_list(sheets), lost_site: geography.lost };
+    let (reading, steps) = if proposal.is_open() {
+        (proposal.reading(sheets, &values), proposal.steps(&values, choices))
+    } else {
+        (Vec::new(), open.question())
+    };
     Ok(Outcome::Imported(Box::new(Imported {
         scenario: write::scenario(&applications, &order, &team_sizes, &outline, bandwidth, &options, &warnings),
         warnings: if choices.hints.asks_questions { warnings.lines_without_questions() } else { warnings.lines() },
         notes,
-        unread: if proposal.is_open() { proposal.question(sheets, &values, choices) } else { open.question() },
+        reading_length: reading.len(),
+        unread: [reading, steps].concat(),
         ignored: options.ignored.clone(),
         options,
         imported: applications.len(),

@@ -19,7 +19,7 @@ const SYMBOLS: [char; 5] = ['$', '€', '£', '¥', '₹'];
 /// A header has many words of three capitals, so only these are taken for currencies there.
 const CODES: [&str; 12] = ["USD", "EUR", "GBP", "CHF", "JPY", "INR", "CAD", "AUD", "SEK", "NOK", "DKK", "PLN"];
 
-/// `Loss per hour` or `Downtime cost (£/h)`. `Cost per hour` may be that of running it.
+/// Whether a header is like `Loss per hour` or `Downtime cost (£/h)`. `Cost per hour` may be that of running it.
 pub(super) fn is_loss_rate(header: &str) -> bool {
     let words = words(header);
     let has = |known: &[&str]| words.iter().any(|word| known.contains(&word.as_str()));
@@ -27,7 +27,7 @@ pub(super) fn is_loss_rate(header: &str) -> bool {
     is_loss && !has(&["data"]) && period(header).is_some()
 }
 
-/// The seconds of `per day`, `/h` or `hourly`.
+/// Returns the seconds of `per day`, `/h` or `hourly`.
 fn period(text: &str) -> Option<f64> {
     let words = words(&text.replace('/', " per "));
     if words.iter().any(|word| word == "hourly") {
@@ -37,7 +37,8 @@ fn period(text: &str) -> Option<f64> {
     rates.find_map(|pair| if pair[1] == "h" { Some(HOUR) } else { Unit::of(&pair[1]).map(|unit| unit.seconds) })
 }
 
-/// As a scenario states money. The header supplies the currency, the factor and the period that the cell lacks.
+/// Returns the loss per hour as a scenario states money. The header supplies the currency, the factor and the period
+/// that the cell lacks.
 pub(super) fn per_hour(cell: &Cell) -> Option<String> {
     let text = without_note(cell.text).trim_start_matches(['~', '≈', ' ']);
     let (before, rest) = text.split_at(text.find(|letter: char| letter.is_ascii_digit())?);
@@ -45,8 +46,8 @@ pub(super) fn per_hour(cell: &Cell) -> Option<String> {
     let own_period = period(after);
     let after = if own_period.is_some() { after.split('/').next()?.split(" per ").next()? } else { after };
 
-    let own = Marks::of(&format!("{before} {after}"));
-    let of_header = Marks::of(cell.heading);
+    let own = RateMarks::of(&format!("{before} {after}"));
+    let of_header = &cell.heading.notation().rate;
     let scale = own.factor.or(of_header.factor).unwrap_or(1.0);
     let number = Number::read(digits).filter(|_| !own.has_other_words)?;
     // No price has three decimals.
@@ -54,26 +55,32 @@ pub(super) fn per_hour(cell: &Cell) -> Option<String> {
         Evidence::Ambiguous(_) if scale == 1.0 => number.as_thousands(),
         _ => cell.settle(number)?,
     };
-    let amount = number.value * scale * HOUR / own_period.or(period(cell.heading)).unwrap_or(HOUR);
+    let amount = number.value * scale * HOUR / own_period.or(of_header.period).unwrap_or(HOUR);
     let amount = trim_zeros(format!("{:.2}", Some(amount).filter(|amount| *amount < 1e15)?));
-    Some(match own.currency.or(of_header.currency) {
+    Some(match own.currency.or_else(|| of_header.currency.clone()) {
         Some(code) if code.chars().count() > 1 => format!("{amount} {code}"),
         symbol => format!("{}{amount}", symbol.unwrap_or_default()),
     })
 }
 
 /// What stands around a number, or in its header.
-#[derive(Default)]
-struct Marks {
+pub(super) struct RateMarks {
     currency: Option<String>,
     factor: Option<f64>,
+    /// The time to which the amount applies, in seconds.
+    period: Option<f64>,
     has_other_words: bool,
 }
 
-impl Marks {
-    fn of(text: &str) -> Self {
+impl RateMarks {
+    pub fn of(text: &str) -> Self {
         let currency = text.chars().find(|letter| SYMBOLS.contains(letter)).map(String::from);
-        let mut marks = Self { currency, has_other_words: text.contains(['-', '−', '<', '>', '%']), factor: None };
+        let mut marks = Self {
+            currency,
+            has_other_words: text.contains(['-', '−', '<', '>', '%']),
+            factor: None,
+            period: period(text),
+        };
         for word in text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty()) {
             let code = word.to_uppercase();
             match code.as_str() {

@@ -4,6 +4,7 @@ use super::vocabulary::cells::{COUNTS, DAYS, FREQUENCIES, RANGE_MARKS, TIME_WORD
 use crate::cells::units::seconds_in;
 use hadr_core::seconds::{DAY, HOUR};
 use hadr_core::value::Span;
+use std::borrow::Cow;
 
 #[derive(Default)]
 pub(super) struct Phrase {
@@ -79,6 +80,37 @@ impl Phrase {
 /// The period that a word in lower case, such as `hourly`, stands for.
 pub(super) fn frequency(word: &str) -> Option<Span> {
     FREQUENCIES.get(word).map(Span)
+}
+
+/// Removes the time of day from a schedule such as `Daily at 02:00 UTC`, which does not change its period. A text with
+/// several times of day stays as it is, since each may be a copy.
+pub(super) fn without_time_of_day(text: &str) -> Cow<'_, str> {
+    const DELIMITERS: [char; 4] = [' ', '(', ')', ','];
+    let pieces = Vec::from_iter(text.split_inclusive(DELIMITERS));
+    let words = Vec::from_iter(pieces.iter().map(|piece| piece.trim_end_matches(DELIMITERS)));
+    let is_clock = |at: &usize| is_time_of_day(words[*at], words.get(at + 1).copied().unwrap_or_default());
+    let [clock] = Vec::from_iter((0..words.len()).filter(is_clock))[..] else { return text.into() };
+    if !Phrase::read(text).periods.iter().any(|period| period.0 >= DAY) {
+        return text.into();
+    }
+    let is_of_clock = |word: &&&str| time_word(word) == Some(TimeWord::Clock) || is_half_day(word);
+    let start = clock - words[..clock].iter().rev().take_while(is_of_clock).count();
+    let end = clock + words[clock + 1..].iter().take_while(is_of_clock).count();
+    let delimiter = &pieces[end][words[end].len()..];
+    format!("{}{delimiter}{}", pieces[..start].concat(), pieces[end + 1..].concat()).into()
+}
+
+/// Whether a word is a time such as `02:00` or `2am`, or the `2` before `AM`.
+fn is_time_of_day(word: &str, next: &str) -> bool {
+    let digits = word.trim_end_matches(char::is_alphabetic);
+    let suffix = &word[digits.len()..];
+    let fields = Vec::from_iter(digits.split(':'));
+    let is_marked = is_half_day(suffix) || suffix.is_empty() && (fields.len() == 2 || is_half_day(next));
+    is_marked && fields.len() <= 2 && fields.iter().all(|field| field.parse::<u8>().is_ok())
+}
+
+fn is_half_day(word: &str) -> bool {
+    word.eq_ignore_ascii_case("am") || word.eq_ignore_ascii_case("pm")
 }
 
 /// The time outside the hours of `8am-6pm` or `08:00-18:00`.

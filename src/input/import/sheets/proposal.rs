@@ -3,7 +3,7 @@
 //! The step turns each proposal into the choice that a user could have made, so later stems cannot change a confirmed
 //! reading. It answers no asked column, and no cell that is not understood.
 
-use super::columns::{Choices, option_name};
+use super::choices::{Choices, option_name};
 use super::meanings::Value;
 use super::roles::{ROLES, Role};
 use super::sheet::Sheet;
@@ -31,7 +31,7 @@ pub(super) struct Proposal {
     proposed: Vec<String>,
     /// What `--column` calls the asked columns.
     asked: Vec<String>,
-    /// It changes with any header, role or proposed meaning.
+    /// The code changes with any header, role or proposed meaning.
     code: String,
 }
 
@@ -73,7 +73,7 @@ impl Proposal {
         !self.proposed.is_empty() || !self.asked.is_empty()
     }
 
-    /// The options with all that is proposed as choices. None unless they have its code.
+    /// Returns the options with all that is proposed as choices, or `None` unless they have its code.
     pub fn confirmed_by(&self, options: &Options) -> Option<Options> {
         options.confirm.as_ref().filter(|code| code.eq_ignore_ascii_case(&self.code))?;
         let mut options = Options { confirm: None, ..options.clone() };
@@ -96,8 +96,8 @@ impl Proposal {
         unread
     }
 
-    /// The reading as lines for a terminal, with the options that confirm or correct it.
-    pub fn question(&self, sheets: &[Sheet], values: &[Value], choices: &Choices) -> Vec<String> {
+    /// Returns the reading as lines for a terminal.
+    pub fn reading(&self, sheets: &[Sheet], values: &[Value]) -> Vec<String> {
         let mut lines = vec![line(["READ AS", "column (? is proposed)", "first row"])];
         for sheet in sheets {
             let title = if sheet.file.title().is_empty() { sheet.file.name } else { sheet.file.title() };
@@ -121,7 +121,12 @@ impl Proposal {
         if !self.ignored.is_empty() {
             lines.push(format!("Left over: {}", some_of(self.ignored.iter().map(|name| quote(name)), NAMED)));
         }
-        lines.push(String::new());
+        lines
+    }
+
+    /// Returns the options that confirm or correct the reading, as lines for a terminal.
+    pub fn steps(&self, values: &[Value], choices: &Choices) -> Vec<String> {
+        let mut lines = Vec::new();
         if let Some(code) = &choices.options.confirm {
             lines.push(format!("The code {} belongs to another reading, so it confirms nothing.", quote(code)));
         }
@@ -156,7 +161,7 @@ fn line(texts: [&str; 3]) -> String {
     line.trim_end().into()
 }
 
-/// Six digits of the 32-bit FNV-1a hash, which is the same in every build.
+/// Returns six digits of the 32-bit FNV-1a hash, which is the same in every build.
 fn code(text: &str) -> String {
     let hash = text.bytes().fold(0x811c_9dc5_u32, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193));
     format!("{:06x}", ((hash >> 24) ^ hash) & 0xff_ffff)

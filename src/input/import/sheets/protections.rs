@@ -1,13 +1,12 @@
 //! What the cells of an application say about the copies of its data. Where they can mean two things, the worse holds.
 
 use super::clauses::{Clause, Method, clauses};
-use super::phrases::longest;
-use super::roles::has_topic;
+use super::phrases::{Phrase, longest, without_time_of_day};
 use super::vocabulary::cells::METHODS;
-use super::vocabulary::headers::Topic;
-use super::vocabulary::protections::Term;
+use super::vocabulary::protections::{Term, terms};
 use super::vocabulary::stems::{Stem, Stems};
 use crate::cells::headings::words;
+use crate::tabular::has_digit;
 use hadr_core::value::Span;
 
 /// How the data of an application reaches the recovery site.
@@ -50,6 +49,8 @@ pub(super) struct Copies {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Clarity {
     Whole,
+    /// It is about backups alone, and its unknown words cannot make them more frequent.
+    OnlyBackups,
     /// It has unknown words, or contradicts itself.
     Partial,
     /// It names a copy that is planned, ended, broken or local, and so does not count.
@@ -84,8 +85,10 @@ impl Statement {
 }
 
 impl Copies {
-    /// `subject` is the method that the header names. None if no word of the text decides anything.
+    /// Reads a description, or returns `None` if no word of it decides anything. `subject` is the method that the
+    /// header names.
     pub fn read(text: &str, subject: Option<Method>) -> Option<(Self, Clarity)> {
+        let text = &*without_time_of_day(text);
         let clauses = clauses(text, subject);
         if clauses.iter().all(|clause| clause.method.is_none()) {
             return (words(text) == ["no"]).then_some((Self::only(None, Statement::Absent), Clarity::Whole));
@@ -96,7 +99,11 @@ impl Copies {
         let is_denial_open = clauses.iter().skip_while(|one| !one.is_denied()).any(|one| !one.is_denied())
             && (text.contains('&') || words(text).iter().any(|word| Term::of(word) == Term::And));
         let is_whole = is_plain && !is_denial_open && clauses.iter().all(Clause::is_clear);
-        let mut clarity = if is_whole { Clarity::Whole } else { Clarity::Partial };
+        let mut clarity = match &clauses[..] {
+            _ if is_whole => Clarity::Whole,
+            [only] if is_plain && only.is_only_of_backups() && is_single_part(text) => Clarity::OnlyBackups,
+            _ => Clarity::Partial,
+        };
 
         let of = |method| Vec::from_iter(clauses.iter().filter(|clause| clause.method == Some(method)));
         let [replicas, backups, logs] = [Method::Replica, Method::Backups, Method::Logs].map(of);
@@ -196,40 +203,47 @@ fn statement(clauses: &[&Clause], may_be_local: bool, clarity: &mut Clarity) -> 
     (Statement::every(period), is_open.then_some([shortest, longest]))
 }
 
-/// The method that a column of protections is about, so that its cells need not repeat it.
-pub(super) fn subject(heading: &str) -> Option<Method> {
-    let is_of_recovery = words(heading).iter().any(|word| matches!(Term::of(word), Term::Dr | Term::Recovery));
-    match (has_topic(heading, Topic::Replica), has_topic(heading, Topic::Backup)) {
-        (true, false) => Some(Method::Replica),
-        (false, true) if !is_of_recovery => Some(Method::Backups),
-        _ => None,
-    }
+/// Whether a description has no second part, number or word that could stand for further copies.
+pub(super) fn is_single_part(text: &str) -> bool {
+    let words = Phrase::read(text).words;
+    let adds_copies =
+        |term: &Term| matches!(term, Term::And | Term::With | Term::Or | Term::Repeated | Term::Continuous);
+    text.chars().all(|c| c.is_alphanumeric() || " _-".contains(c))
+        && !words.iter().any(|word| has_digit(word))
+        && !terms(&words).iter().any(adds_copies)
 }
 
 /// What the stems of a protection propose.
 pub(super) struct Meaning {
-    /// As `--value` states it.
-    pub text: &'static str,
+    /// The meaning as `--value` states it.
+    pub text: String,
     pub is_denial: bool,
 }
 
-/// Proposes the meaning of a protection such as `Activo-activo`. None unless all its words are about one method.
+/// Proposes the meaning of a protection such as `Activo-activo` or `Respaldo diario`. Returns `None` unless all its
+/// words are about one method.
 pub(super) fn proposal(text: &str) -> Option<Meaning> {
     use Stem::{Active, Backup, Denial, Duplicate, Filler, Passive, Recovery, Replica};
-    if !text.chars().all(|c| c.is_alphabetic() || " -/".contains(c)) {
+    let Phrase { words, periods, times } = Phrase::read(text);
+    if !text.chars().all(|c| c.is_alphanumeric() || " -/".contains(c)) || periods.len() > 1 || !times.is_empty() {
         return None;
     }
-    let stems = Stems::of(&words(text));
+    let stems = Stems::of(&words);
     let is_denial = stems.has(Denial);
-    let text = if stems.are_among(&[Denial, Backup, Duplicate, Recovery, Filler]) && stems.has_any(&[Backup, Duplicate])
-    {
-        if is_denial { "none" } else { "backup" }
-    } else if stems.are_among(&[Active]) && stems.count(Active) == 2 {
-        "active-active"
-    } else if stems.are_among(&[Active, Passive, Replica, Filler]) && stems.has_any(&[Passive, Replica]) {
-        "replication"
-    } else {
-        return None;
+    let method =
+        if stems.are_among(&[Denial, Backup, Duplicate, Recovery, Filler]) && stems.has_any(&[Backup, Duplicate]) {
+            if is_denial { "none" } else { "backup" }
+        } else if stems.are_among(&[Active]) && stems.count(Active) == 2 {
+            "active-active"
+        } else if stems.are_among(&[Active, Passive, Replica, Filler]) && stems.has_any(&[Passive, Replica]) {
+            "replication"
+        } else {
+            return None;
+        };
+    let text = match periods.first() {
+        None => method.into(),
+        Some(period) if period.0 > 0.0 && !is_denial && !stems.has(Active) => format!("{method} every {period}"),
+        Some(_) => return None,
     };
     Some(Meaning { text, is_denial })
 }

@@ -3,6 +3,7 @@
 use super::application::Application;
 use super::protections::Protection;
 use super::roles::Role;
+use super::row_answers;
 use super::suspects::{Suspect, confirmation};
 use hadr_core::phrase::prefix;
 use hadr_core::spelling::{displayed, folded};
@@ -14,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Leaves room in the language's limit for a name.
 const LONGEST: usize = 220;
 
-/// By the `key` of their text, so that the spellings of a cell share one.
+/// The questions by the [`key`] of their text, so that the spellings of a cell share one.
 pub(super) struct Questions<'a>(BTreeMap<String, Question<'a>>);
 
 struct Question<'a> {
@@ -22,7 +23,10 @@ struct Question<'a> {
     /// Its own rows, or none if it is shared. A result extends it to those that need them.
     names: BTreeSet<&'a str>,
     about: BTreeSet<Doubted>,
-    value: String,
+    /// The first of its cells, whose value `--value` names.
+    suspect: &'a Suspect,
+    /// The rows to which an answer is limited. There are none if it holds for all.
+    answered_rows: BTreeSet<&'a str>,
 }
 
 impl<'a> Questions<'a> {
@@ -30,13 +34,14 @@ impl<'a> Questions<'a> {
         let mut all = BTreeMap::new();
         for one in applications {
             for suspect in &one.suspects {
-                let (role, text) = &suspect.value;
                 let question = all.entry(key(suspect)).or_insert_with(|| Question {
                     text: shown(suspect),
                     names: BTreeSet::new(),
                     about: BTreeSet::new(),
-                    value: confirmation(*role, text, suspect.meaning),
+                    suspect,
+                    answered_rows: BTreeSet::new(),
                 });
+                question.answered_rows.extend(suspect.row.as_deref());
                 if !suspect.is_shared {
                     question.names.insert(&*one.name);
                     question.about.extend(about(suspect, one));
@@ -50,14 +55,16 @@ impl<'a> Questions<'a> {
         if !self.0.is_empty() {
             draft.section("doubts");
         }
-        for Question { text, names, about, value } in self.0.values() {
+        for Question { text, names, about, suspect, answered_rows } in self.0.values() {
+            let (role, cell) = &suspect.value;
+            let value = confirmation(*role, &row_answers::shown(cell, answered_rows), suspect.meaning.as_deref());
             let about = (!about.is_empty()).then_some(about);
             draft.inline(1, text, &json!({"of": names, "about": about, "value": value}), "");
         }
     }
 
-    /// The stated times and sizes that may be misread, each with the text of its question. They count as guesses, so
-    /// that a miss is certain only if it remains without them.
+    /// Returns the stated times and sizes that may be misread, each with the text of its question. They count as
+    /// guesses, so that a miss is certain only if it remains without them.
     pub fn guessed_values(&self, applications: &[Application]) -> BTreeMap<String, &str> {
         let mut guessed = BTreeMap::new();
         for one in applications {
@@ -70,6 +77,8 @@ impl<'a> Questions<'a> {
             }
             for suspect in &one.suspects {
                 let path = match suspect.role {
+                    // No miss rests on the lower end of a range.
+                    _ if suspect.range_cell.is_some() && suspect.is_favorable => continue,
                     Role::Recovery if one.restore.is_some() => "restore.duration",
                     Role::Recovery | Role::Failover if one.has_failover() && one.recovery.is_some() => {
                         "failover.promotion.duration"
@@ -97,7 +106,8 @@ fn key(suspect: &Suspect) -> String {
     folded(&shown(suspect))
 }
 
-/// What another reading of a cell could improve. The times of a recovery are among the `guessed_values` instead.
+/// Returns what another reading of a cell could improve. The times of a recovery are among the
+/// [guessed values](Questions::guessed_values) instead.
 fn about(suspect: &Suspect, one: &Application) -> &'static [Doubted] {
     use Doubted::{Recovery, Rpo, Rto};
     let has_no_copy = one.protection == Some(Protection::None);

@@ -1,14 +1,16 @@
 //! Joins a table that has the names or the IDs of a list, such as a sheet of tests, to that list.
 
-use super::columns::{Choices, Columns};
+use super::choices::Choices;
+use super::columns::Columns;
+use super::context::Context;
+use super::header::{Header, widest_row};
+use super::heading::Heading;
 use super::names::key;
-use super::reading::{self, Context};
 use super::roles::{Role, stems};
 use super::sheet::{Row, Sheet, row_text};
 use super::vocabulary::stems::Stem;
 use crate::import::warnings::{Warnings, label};
-use crate::tabular::{File, HeaderCandidate, cell, find_header};
-use csv::StringRecord;
+use crate::tabular::{File, HeaderCandidate, cell};
 use std::collections::HashMap;
 
 /// Whether the title of a sheet says that its applications are no longer in use.
@@ -16,8 +18,14 @@ pub(super) fn is_retired(file: File) -> bool {
     file.part.is_some() && stems(file.title()).has(Stem::Retired)
 }
 
-/// Reads a table in which more than half of a column are applications of the lists. None if it has no such column, or no
-/// other that matters.
+/// Whether a table is titled as one of tests, and has their dates or results.
+pub(super) fn is_log_of_tests(header: &Header) -> bool {
+    let is_witness = |name: &String| Heading::read(name).stems.has_any(&[Stem::Date, Stem::Outcome]);
+    stems(header.file.title()).has(Stem::Test) && header.row.names.iter().any(is_witness)
+}
+
+/// Reads a table in which more than half of a column are applications of the lists. Returns `None` if it has no such
+/// column, or no other that matters.
 pub(super) fn join<'d>(
     file: File<'d>,
     lists: &[&Sheet],
@@ -34,18 +42,16 @@ pub(super) fn join<'d>(
         }
     }
     names.remove("");
-    let HeaderCandidate { layout, names: header, .. } = find_header(file, &|_| None)?;
-    let mut rows = Vec::new();
-    let mut add = |cells: &StringRecord, at| {
-        rows.push(Row::new(cells.clone(), at));
-        Ok(true)
-    };
-    layout.rows(file, layout.body, &mut add).ok()?;
+    let header = widest_row(file)?;
+    let rows = Row::below(file, &header)?;
+    let HeaderCandidate { layout, names: header, .. } = header;
     let name_in = |row: &Row, column: usize| names.get(&key(cell(&row.cells, column))).copied();
     let has_names = |column: &usize| 2 * rows.iter().filter(|row| name_in(row, *column).is_some()).count() > rows.len();
     let column = (0..header.len()).find(has_names)?;
 
-    let mut sheet = Sheet::new(file, header, layout.header, Columns::of_names(column), Vec::new(), layout.separator);
+    let mut columns = Columns::of_list();
+    columns.add(Role::Name, column);
+    let mut sheet = Sheet::new(file, header, layout.header, columns, Vec::new(), layout.separator);
     sheet.is_joined = true;
     let mut unlisted = Vec::new();
     for mut row in rows {
@@ -57,7 +63,7 @@ pub(super) fn join<'d>(
             sheet.unread_rows.extend(row_text(&row.cells));
         }
     }
-    reading::read(&mut sheet, &Context::of(lists.iter().copied()), choices);
+    sheet.read_columns(&Context::of(lists), choices, warnings);
     let matters = |role: Role| role != Role::Name && !role.is_record();
     if !sheet.columns.roles().any(matters) && sheet.columns.asked.is_empty() {
         return None;

@@ -1,10 +1,10 @@
 //! Says which roles one header may have: the one that the table of known headers gives it, or else those that its stems
-//! propose. `reading` chooses among them, with the cells.
+//! propose. [`super::reading`] chooses among them, with the cells.
 
-use super::tiers;
-use super::vocabulary::headers::{CLOCK_REMARKS, FACTORS, HEADERS, PAIR_FILLERS, SIZES, TOPICS, Topic};
+use super::vocabulary::headers::{CLOCK_REMARKS, FACTORS, HEADERS, ORDERS, PAIR_FILLERS, SIZES, TOPICS, Topic};
 pub(super) use super::vocabulary::headers::{ROLES, Role};
-use super::vocabulary::stems::{AFTER_TIMES, BEFORE_TIMES, Stem, Stems};
+use super::vocabulary::stems::{AFTER_TIMES, BEFORE_TIMES, Rule, Stem, Stems};
+use super::{money, tiers};
 use crate::cells::headings::{without_remark, words};
 use crate::cells::units::{Unit, size_unit};
 use crate::tabular::has_digit;
@@ -12,113 +12,131 @@ use crate::tabular::has_digit;
 /// A longer text is a sentence, and no header.
 const MOST_WORDS: usize = 7;
 
-/// A role that a header may have.
+/// A role that a column may have.
 #[derive(Clone, Copy)]
-pub(super) struct Heading {
+pub(super) struct Match {
     pub role: Role,
     pub fit: Fit,
     /// Of several columns with one role and one fit, that with the lowest rank is read.
     pub rank: usize,
+    /// Whether a column of tiers states the order within a tier if the list has another such column.
+    pub may_be_order: bool,
 }
 
-/// How a header names its role, the most convincing first.
+/// The reason for a [`Match`], the most convincing first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Fit {
+    /// The user has chosen the role.
     Chosen,
+    /// The manual promises the role for this header.
     Known,
-    /// By its stems.
+    /// The stems of the header suggest the role.
     Proposed,
-    /// A tolerable downtime, which is an RTO only in a list that has no other.
+    /// The header names a tolerable downtime, which is an RTO only in a list that has no other.
     Tolerance,
-    /// By its cells alone.
+    /// The cells suggest the role.
     Inferred,
     /// No word says whether its times are targets, estimates or tests, or two words do.
     Unclear,
 }
 
-impl Heading {
-    /// The likeliest role of a header.
-    pub fn read(header: &str) -> Option<Self> {
-        Self::known(header).or_else(|| Self::proposals(header).first().copied())
+impl Match {
+    pub fn new(role: Role, fit: Fit, rank: usize) -> Self {
+        Self { role, fit, rank, may_be_order: false }
     }
 
-    /// The role of a header that the manual promises to read.
-    pub fn known(header: &str) -> Option<Self> {
-        let known = |role, rank| Some(Self { role, fit: Fit::Known, rank });
-        if header.is_empty() {
-            return None;
-        } else if let Some([role, _]) = target_pair(header) {
-            return known(role, usize::MAX);
-        }
-        let (main, remark) = header.split_at(without_remark(header).len());
-        let is_explained =
-            !remark.is_empty() && (tiers::top_score(header).is_some() || CLOCK_REMARKS.has(&words(remark).concat()));
-        let mut words = significant_words(if is_explained { main } else { header });
-        words.retain(|word| !FACTORS.has(word));
-        let key = words.concat();
-        if SIZES.has(&key) && size_unit(header).is_some() {
-            return known(Role::DataSize, usize::MAX);
-        }
-        // As in `Dependency 2` or `Depends on ID`.
-        let stem = key.trim_end_matches(char::is_numeric).trim_end_matches("ids").trim_end_matches("id");
-        let numbered = || HEADERS.ranked(stem).filter(|(role, _)| role.is_dependency());
-        let (role, rank) = HEADERS.ranked(&key).or_else(numbered)?;
-        known(role, rank)
-    }
-
-    /// The roles that the stems of a header suggest, the likeliest first.
-    pub fn proposals(header: &str) -> Vec<Self> {
-        // Each cell of the first rows is tried as a header, and so is each line of a file that is no table.
-        let main = without_remark(header);
-        if header.is_empty() || has_digit(main) || main.trim_end_matches([':', ' ']).contains([':', '{', '=']) {
-            return Vec::new();
-        }
-        let main_words = words(main);
-        if main_words.len() > MOST_WORDS || Stems::of(&main_words).has(Stem::Remark) {
-            return Vec::new();
-        }
-        let stems = stems(header);
-        let fitting = |rules: &[(Role, &[Stem])]| {
-            let rules = rules.iter().filter(|(_, needed)| needed.iter().all(|stem| stems.has(*stem)));
-            // What is only planned protects nothing, and `Example systems` are no names.
-            let is_refuted = |role: Role| match role {
-                Role::Name => !stems.are_among(&[Stem::Subject, Stem::Adjective, Stem::Filler]),
-                _ => role.is_of_copies() && stems.has(Stem::Target),
-            };
-            let roles = rules.map(|(role, _)| *role).filter(|role| !is_refuted(*role));
-            Vec::from_iter(roles.map(|role| (role, Fit::Proposed)))
-        };
-        let time = Vec::from_iter(role_of_time(&stems));
-        let roles = if stems.has_any(&[Stem::Rto, Stem::Rpo]) {
-            time
-        } else {
-            [fitting(BEFORE_TIMES), time, fitting(AFTER_TIMES)].concat()
-        };
-        roles.into_iter().map(|(role, fit)| Self { role, fit, rank: stems.unknown }).collect()
-    }
-
-    pub fn precedence(self) -> (Fit, usize) {
-        (self.fit, self.rank)
+    /// Whether it needs no confirmation.
+    pub fn is_certain(self) -> bool {
+        self.fit <= Fit::Known
     }
 }
 
-/// Only a word gives a time its standing, as a target, an estimate or a test. None if the header names no time.
-fn role_of_time(stems: &Stems) -> Option<(Role, Fit)> {
+/// Returns the role of a header that the manual promises to read.
+pub(super) fn known(header: &str) -> Option<Match> {
+    if header.is_empty() {
+        return None;
+    }
+    if let Some([role, _]) = target_pair(header) {
+        return Some(Match::new(role, Fit::Known, usize::MAX));
+    }
+    if money::is_loss_rate(header) {
+        return Some(Match::new(Role::LossPerHour, Fit::Known, 0));
+    }
+    let (main, remark) = header.split_at(without_remark(header).len());
+    let is_explained =
+        !remark.is_empty() && (tiers::top_score(header).is_some() || CLOCK_REMARKS.has(&words(remark).concat()));
+    let mut words = significant_words(if is_explained { main } else { header });
+    words.retain(|word| !FACTORS.has(word));
+    let key = words.concat();
+    if SIZES.has(&key) && size_unit(header).is_some() {
+        return Some(Match::new(Role::DataSize, Fit::Known, usize::MAX));
+    }
+    // A column of dependencies may be `Dependency 2` or `Depends on ID`.
+    let stem = key.trim_end_matches(char::is_numeric).trim_end_matches("ids").trim_end_matches("id");
+    let numbered = || HEADERS.ranked(stem).filter(|(role, _)| role.is_dependency());
+    let (role, rank) = HEADERS.ranked(&key).or_else(numbered)?;
+    Some(Match { may_be_order: ORDERS.has(&key), ..Match::new(role, Fit::Known, rank) })
+}
+
+/// Returns the roles that the `stems` of a header suggest, the likeliest first.
+pub(super) fn proposals(header: &str, stems: &Stems) -> Vec<Match> {
+    // Each cell of the first rows is tried as a header, and so is each line of a file that is no table.
+    let main = without_remark(header);
+    if header.is_empty() || has_digit(main) || main.trim_end_matches([':', ' ']).contains([':', '{', '=']) {
+        return Vec::new();
+    }
+    let main_words = words(main);
+    if main_words.len() > MOST_WORDS || stems.has(Stem::Remark) && Stems::of(&main_words).has(Stem::Remark) {
+        return Vec::new();
+    }
+    let mut matches = Vec::new();
+    if stems.has_any(&[Stem::Rto, Stem::Rpo]) {
+        // `RTO met` may hold results or times.
+        matches.extend(stems.has(Stem::Outcome).then(|| Match::new(Role::TestResult, Fit::Proposed, stems.unknown)));
+        matches.extend(role_of_time(stems));
+    } else {
+        matches.extend(by_rules(BEFORE_TIMES, stems));
+        matches.extend(role_of_time(stems));
+        matches.extend(by_rules(AFTER_TIMES, stems));
+    }
+    matches
+}
+
+fn by_rules(rules: &[Rule], stems: &Stems) -> Vec<Match> {
+    let mut matches = Vec::new();
+    for &(role, needed) in rules {
+        // `Example systems` are no names, and what is only planned protects nothing.
+        let is_refuted = match role {
+            Role::Name => !stems.are_among(&[Stem::Subject, Stem::Adjective, Stem::Filler]),
+            _ => role.is_of_copies() && stems.has(Stem::Target),
+        };
+        if !is_refuted && needed.iter().all(|stem| stems.has(*stem)) {
+            matches.push(Match::new(role, Fit::Proposed, stems.unknown));
+        }
+    }
+    matches
+}
+
+/// Returns the role of a header that names a time. Only a word makes that a target, an estimate or a test.
+fn role_of_time(stems: &Stems) -> Option<Match> {
     use Stem::*;
-    let [is_target, is_estimate, is_test] = [stems.has_any(&[Target, Mtd]), stems.has(Estimate), stems.has(Test)];
     let is_abbreviated = stems.has_any(&[Rto, Rpo]);
+    let is_target = stems.has_any(&[Target, Mtd]);
+    let is_estimate = stems.has(Estimate);
+    let is_test = stems.has(Test) || is_abbreviated && stems.has(Outcome);
     let is_loss = stems.has(Rpo) || !stems.has(Rto) && (stems.has(Loss) || stems.has(Recovery) && stems.has(Point));
     let is_work = !is_abbreviated && !is_loss && stems.has(Recovery);
-    if !(is_abbreviated || is_loss || is_work || stems.has_any(&[Downtime, Mtd]) || is_test && !stems.has(Frequency)) {
-        return (stems.has(Failover) && !is_target).then_some((Role::Failover, Fit::Proposed));
+    let names_quantity = is_abbreviated || is_loss || is_work;
+    if !(names_quantity || stems.has_any(&[Downtime, Mtd]) || is_test && !stems.has(Frequency)) {
+        return (stems.has(Failover) && !is_target).then(|| Match::new(Role::Failover, Fit::Proposed, stems.unknown));
     }
     let [target, estimate, test] = if is_loss {
         [Role::Rpo, Role::CurrentRpo, Role::TestLoss]
     } else {
         [Role::Rto, Role::CurrentRto, Role::TestRecovery]
     };
-    Some(match [is_target, is_estimate, is_test] {
-        [true, false, false] if !(is_abbreviated || is_loss || is_work) => (target, Fit::Tolerance),
+    let (role, fit) = match [is_target, is_estimate, is_test] {
+        [true, false, false] if !names_quantity => (target, Fit::Tolerance),
         [true, false, false] => (target, Fit::Proposed),
         [false, _, false] if is_work => (Role::Recovery, Fit::Proposed),
         [false, true, false] => (estimate, Fit::Proposed),
@@ -126,10 +144,11 @@ fn role_of_time(stems: &Stems) -> Option<(Role, Fit)> {
         [false, false, false] if is_abbreviated => (target, Fit::Proposed),
         [false, false, false] => (target, Fit::Unclear),
         _ => (test, Fit::Unclear),
-    })
+    };
+    Some(Match::new(role, fit, stems.unknown))
 }
 
-/// The targets of a header such as `RTO / RPO`, in their order.
+/// Returns the targets of a header such as `RTO / RPO`, in their order.
 pub(super) fn target_pair(header: &str) -> Option<[Role; 2]> {
     if !header.to_ascii_lowercase().contains("rpo") {
         return None;
@@ -143,15 +162,12 @@ pub(super) fn target_pair(header: &str) -> Option<[Role; 2]> {
     }
 }
 
+/// Returns the stems of a title, or of another short text.
 pub(super) fn stems(text: &str) -> Stems {
     Stems::of(&significant_words(text))
 }
 
-pub(super) fn has_topic(header: &str, topic: Topic) -> bool {
-    words(header).iter().any(|word| TOPICS.get(word) == Some(topic))
-}
-
-/// The words without units.
+/// Returns the words of a text without its units.
 pub(super) fn significant_words(text: &str) -> Vec<String> {
     let mut words = words(&text.replace("iB", "ib"));
     words

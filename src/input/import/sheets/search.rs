@@ -1,17 +1,18 @@
 //! Finds the tables to read in one input: its only one, those that `--sheet` names, or those whose headers fit.
 
-use super::columns::{Choices, guess_missing, named};
+use super::choices::{Choices, named};
+use super::context::Context;
+use super::header::{Header, Sign, widest_row};
 use super::joining::{self, names};
-use super::mistakes::{Mistakes, Remedy};
+use super::mistakes::Mistakes;
 use super::names::key;
-use super::reading::{self, Context};
 use super::related;
-use super::roles::{Heading, Role};
-use super::sheet::{Header, Sheet};
+use super::roles::Role;
+use super::sheet::Sheet;
 use super::suspects::Suspect;
 use super::unread;
 use crate::import::warnings::Warnings;
-use crate::tabular::{Document, File, Score, cell, find_header, has_suffix, titles};
+use crate::tabular::{Document, File, cell, has_suffix, titles};
 use hadr_core::phrase::{quote, some_of};
 use std::collections::HashSet;
 
@@ -27,9 +28,17 @@ pub(in crate::import) struct Search<'o> {
     pub is_only_input: bool,
 }
 
+/// The headers in a document with several tables.
+struct Fitting<'d> {
+    /// Those of the tables that may be the list.
+    rivals: Vec<Header<'d>>,
+    /// Those of the tables that may add dependencies to it.
+    calls: Vec<Header<'d>>,
+}
+
 impl Search<'_> {
-    /// Returns the tables of a file with their reading. They may add to those of `earlier` inputs. Empty if neither the
-    /// content nor the name of the file is that of a table.
+    /// Returns the tables of a file with their reading. They may add to those of `earlier` inputs. There are none if
+    /// neither the content nor the name of the file is that of a table.
     pub fn read<'d>(
         &self,
         document: &'d Document,
@@ -42,9 +51,9 @@ impl Search<'_> {
             Err(refusal) if earlier.is_empty() => return Err(refusal),
             Err(refusal) => (Vec::new(), Some(refusal)),
         };
-        let context = Context::of(earlier.iter().chain(&sheets));
+        let context = Context::of(&Vec::from_iter(earlier.iter().chain(&sheets)));
         for sheet in &mut sheets {
-            reading::read(sheet, &context, self.choices);
+            sheet.read_columns(&context, self.choices, warnings);
         }
         let named: Vec<File> = self.sheets.iter().filter_map(|wanted| document.named(wanted)).collect();
         for part in if document.has_parts() { document.parts() } else { vec![document.whole()] } {
@@ -57,7 +66,7 @@ impl Search<'_> {
             if is_wanted && let Some(joined) = related::join(part, &lists, self.choices, warnings) {
                 sheets.push(joined);
             } else if is_named {
-                return Err(refusal.unwrap_or_else(|| self.no_header(&[part])));
+                return Err(refusal.unwrap_or_else(|| self.refusal(&[part])));
             } else if document.has_parts() {
                 if !self.choices.ignores_name(part.title()) {
                     warnings.ask(format!("{NOT_READ}; {}", self.choices.hints.add_sheets), part.title());
@@ -75,7 +84,7 @@ impl Search<'_> {
     fn find<'d>(&self, document: &'d Document, warnings: &mut Warnings) -> Result<Vec<Sheet<'d>>, Mistakes> {
         let file = document.whole();
         let is_named_so = has_suffix(file.name, &TABLE_SUFFIXES);
-        let header = if document.has_parts() { None } else { Header::find(file, self.choices, self.is_only_input) };
+        let header = if document.has_parts() { None } else { self.header(file, Sign::Names) };
         // A malformed manifest may hold a table among its secrets, and errors in a table quote its cells.
         let is_code = |line: &str| ["{", "kind:", "apiVersion:"].iter().any(|start| line.starts_with(start));
         let starts_with_header =
@@ -94,7 +103,11 @@ impl Search<'_> {
                 return Ok(lookups);
             }
         }
-        let header = if may_be_manifest { header } else { header.or_else(|| self.infer(file)) };
+        let is_meant_as_table = is_named_so || self.is_only_input && !self.choices.names.is_empty();
+        let header = match header {
+            None if !may_be_manifest => self.nameless_header(file, is_meant_as_table && self.is_only_input),
+            header => header,
+        };
         match header {
             Some(header) => {
                 let mut sheets = vec![Sheet::read(header, self.choices, warnings)?];
@@ -106,12 +119,12 @@ impl Search<'_> {
                 Err(format!("{} is a web page or XML: {help}", quote(file.name)).into())
             }
             None if may_be_manifest => Ok(Vec::new()),
-            None if is_named_so || self.is_only_input && !self.choices.names.is_empty() => Err(self.no_header(&[file])),
+            None if is_meant_as_table => Err(self.refusal(&[file])),
             None => Ok(Vec::new()),
         }
     }
 
-    /// Each `--sheet` must name a part of some input.
+    /// Returns an error unless each `--sheet` names a part of some input.
     pub fn check_sheets(&self, documents: &[Document]) -> Result<(), String> {
         let is_missing = |wanted: &&String| documents.iter().all(|document| document.named(wanted).is_none());
         let Some(wanted) = self.sheets.iter().find(is_missing) else { return Ok(()) };
@@ -125,13 +138,13 @@ impl Search<'_> {
         let named: Vec<File> = self.sheets.iter().filter_map(|wanted| document.named(wanted)).collect();
         let mut sheets = Vec::new();
         for part in &named {
-            let header = Header::find(*part, self.choices, self.is_only_input && named.len() == 1);
             let is_beside_list = named.len() > 1 || !self.is_only_input;
+            let header = Header::find(*part, Sign::Names, self.choices, !is_beside_list);
             if header.is_none() && is_beside_list && !Sheet::lookups(*part, self.choices, &[]).is_empty() {
                 continue;
             }
             // A table without a header of its own may be joined to the others.
-            if let Some(header) = header.or_else(|| self.infer(*part)) {
+            if let Some(header) = header.or_else(|| self.nameless_header(*part, !is_beside_list)) {
                 sheets.push(Sheet::read(header, self.choices, warnings)?);
             }
         }
@@ -144,43 +157,20 @@ impl Search<'_> {
         Ok(sheets)
     }
 
-    /// The one list, with the tables of its dependencies; or else the one table of dependencies.
+    /// Reads the one list with the tables of its dependencies, or else the one table of dependencies.
     fn read_fitting<'d>(&self, document: &'d Document, warnings: &mut Warnings) -> Result<Vec<Sheet<'d>>, Mistakes> {
-        let mut parts = document.fitting(&|part| Header::find(part, self.choices, self.is_only_input).is_some());
+        let mut parts = document.fitting(&|part| self.header(part, Sign::Names).is_some());
         if !parts.iter().copied().all(related::is_retired) {
             parts.retain(|part| !related::is_retired(*part));
-        }
-        let find = |is_only| -> (Vec<Header>, Vec<Header>) {
-            let headers = parts.iter().filter_map(|part| Header::find(*part, self.choices, is_only));
-            headers.partition(|header| header.columns.is_list)
-        };
-        let (mut rivals, mut calls) = find(false);
-        if rivals.is_empty() && self.is_only_input {
-            (rivals, calls) = find(true);
-        }
-        // A table that only proposals make a list is no rival of one with known targets, but may be joined to it.
-        let knows = |header: &Header, test: fn(Role) -> bool| {
-            let names = &header.row.names;
-            let is_known = |at: usize| self.choices.chooses(names, at) || Heading::known(&names[at]).is_some();
-            header.columns.iter().any(|(role, column)| test(role) && is_known(column))
-        };
-        if rivals.iter().any(|header| knows(header, Role::is_target)) {
-            rivals.retain(|header| knows(header, |role| role != Role::Name));
         }
         let has_lookups = |part: &File| !Sheet::lookups(*part, self.choices, &[]).is_empty();
         // Beside other inputs, the tables of dependencies, tiers or teams may be all that is wanted.
         if parts.is_empty() && !self.is_only_input && document.fitting(&|_| true).iter().any(has_lookups) {
             return Ok(Vec::new());
         }
-        if rivals.is_empty() && (calls.is_empty() || self.is_only_input) {
-            let parts = document.fitting(&|part| Header::infer(part, self.choices, self.is_only_input).is_some());
-            rivals.extend(parts.into_iter().filter_map(|part| self.infer(part)));
-        }
+        let Fitting { mut rivals, calls } = self.fitting_headers(document, &parts);
         if rivals.is_empty() {
-            rivals = std::mem::take(&mut calls);
-        }
-        if rivals.is_empty() {
-            return Err(self.no_header(&document.parts()));
+            return Err(self.refusal(&document.parts()));
         } else if rivals.len() > 1 {
             rivals = self.one_list(rivals, warnings);
         }
@@ -205,11 +195,65 @@ impl Search<'_> {
         Ok(sheets)
     }
 
-    fn infer<'d>(&self, file: File<'d>) -> Option<Header<'d>> {
-        Header::infer(file, self.choices, self.is_only_input)
+    /// Finds the headers among the parts of a document. `parts` are those that have a header of names.
+    fn fitting_headers<'d>(&self, document: &'d Document, parts: &[File<'d>]) -> Fitting<'d> {
+        let find = |is_only| -> (Vec<Header<'d>>, Vec<Header<'d>>) {
+            let headers = parts.iter().filter_map(|part| Header::find(*part, Sign::Names, self.choices, is_only));
+            headers.partition(|header| header.columns.is_list)
+        };
+        let (mut rivals, mut calls) = find(false);
+        // A list whose names have an unknown header outranks the tables of its tests and its dependencies.
+        let may_be_nameless = self.is_only_input || calls.is_empty();
+        if may_be_nameless && rivals.iter().all(related::is_log_of_tests) {
+            let mut nameless = self.headers(document, Sign::Target);
+            nameless.retain(|list| rivals.iter().chain(&calls).all(|other| self.can_join(other, list)));
+            if !nameless.is_empty() {
+                rivals = nameless;
+            }
+        }
+        if rivals.is_empty() && self.is_only_input {
+            (rivals, calls) = find(true);
+        }
+        drop_additions(&mut rivals);
+        for sign in [Sign::Target, Sign::TiersAndTarget] {
+            if rivals.is_empty() && may_be_nameless {
+                rivals = self.headers(document, sign);
+            }
+        }
+        if rivals.is_empty() {
+            rivals = std::mem::take(&mut calls);
+        }
+        if rivals.is_empty() && self.is_only_input {
+            rivals = self.headers(document, Sign::Cells);
+        }
+        Fitting { rivals, calls }
     }
 
-    /// The headers of the tables that form one list, or else the first with a target, which is a question.
+    fn header<'d>(&self, file: File<'d>, sign: Sign) -> Option<Header<'d>> {
+        Header::find(file, sign, self.choices, self.is_only_input)
+    }
+
+    /// Returns the header with a sign in each part that has one, unless its applications are retired.
+    fn headers<'d>(&self, document: &'d Document, sign: Sign) -> Vec<Header<'d>> {
+        let parts = document.fitting(&|part| !related::is_retired(part) && self.header(part, sign).is_some());
+        parts.into_iter().filter_map(|part| self.header(part, sign)).collect()
+    }
+
+    /// Finds a header that does not identify the names. Only a table that must be the list needs no target either.
+    fn nameless_header<'d>(&self, file: File<'d>, must_be_list: bool) -> Option<Header<'d>> {
+        let header = self.header(file, Sign::Target).or_else(|| self.header(file, Sign::TiersAndTarget));
+        header.or_else(|| if must_be_list { self.header(file, Sign::Cells) } else { None })
+    }
+
+    /// Whether a table has the names of a list.
+    fn can_join(&self, table: &Header, list: &Header) -> bool {
+        // Reading them here is a trial, so it warns of nothing.
+        let warnings = &mut Warnings::default();
+        let Ok(list) = Sheet::read(list.clone(), self.choices, warnings) else { return false };
+        related::join(table.file, &[&list], self.choices, warnings).is_some()
+    }
+
+    /// Returns the headers of the tables that form one list, or else the first with a target, which is a question.
     fn one_list<'d>(&self, mut rivals: Vec<Header<'d>>, warnings: &mut Warnings) -> Vec<Header<'d>> {
         // Reading them here is a trial, so it warns of nothing.
         let read = |header: &Header<'d>| {
@@ -221,7 +265,7 @@ impl Search<'_> {
         }
         let fitting = titles(&Vec::from_iter(rivals.iter().map(|header| header.file)));
         warnings.add(format!("{SEVERAL}; {}", self.choices.hints.choose_sheets), &fitting);
-        let first = rivals.iter().position(|header| header.columns.roles().any(Role::is_target));
+        let first = rivals.iter().position(|header| header.columns.has_target());
         let mut header = rivals.swap_remove(first.unwrap_or(0));
         let title = header.file.title();
         let doubt = format!("the sheets or tables {fitting} may each be the list, and {} is read", quote(title));
@@ -229,7 +273,7 @@ impl Search<'_> {
         vec![header]
     }
 
-    /// The positions among the choices of the stored columns that no input has any more.
+    /// Returns the positions among the choices of the stored columns that no input has any more.
     fn gone_columns(&self, documents: &[Document]) -> Vec<usize> {
         let names = &self.choices.names[..self.choices.options.kept_columns.min(self.choices.names.len())];
         let mut gone = Vec::from_iter((0..names.len()).filter(|at| !names[*at].1.is_empty()));
@@ -251,40 +295,37 @@ impl Search<'_> {
         gone
     }
 
-    /// Lists the likeliest header of each file, and suggests roles for the first that has some.
-    fn no_header(&self, files: &[File]) -> Mistakes {
+    /// Returns the error for files without a table, which shows the likeliest header of each.
+    fn refusal(&self, files: &[File]) -> Mistakes {
+        let hints = self.choices.hints;
         let problem = "has no header with an application and its tier, RTO or other details, or with a caller and a \
             callee";
-        let mut mistakes =
-            Mistakes::from(format!("{} {problem}: {}", quote(files[0].name), self.choices.hints.name_columns));
-        let recognize = |names: &[String]| {
-            let stated = self.choices.roles(names).len();
-            (stated > 0 && names.len() > 1).then_some(Score { stated, is_preferred: true })
-        };
-        let mut best = 0;
+        let mut mistakes = Mistakes::from(format!("{} {problem}: {}", quote(files[0].name), hints.name_columns));
         for file in files {
-            let Some(header) = find_header(*file, &recognize) else { continue };
+            let Some(header) = widest_row(*file) else { continue };
             let names = some_of(header.names.iter().filter(|name| !name.is_empty()).map(|name| quote(name)), 20);
-            mistakes.add(|| format!("{}: the headers are {names}", file.locate(header.layout.header)));
-            let mut first_row = Vec::new();
-            let read = header.layout.rows(*file, header.layout.body, &mut |cells, _| {
-                first_row.extend(cells.iter().map(String::from));
-                Ok(false)
-            });
-            let guesses = guess_missing(&header.names, &first_row, self.choices);
-            let roles = guesses.len() + self.choices.roles(&header.names).len();
-            if read.is_ok() && roles > best {
-                best = roles;
-                mistakes.remedies.clear();
-                if files.len() > 1 || file.is_hidden() {
-                    mistakes.remedies.push(Remedy::Sheet(file.title().into()));
-                }
-                for (role, column) in guesses {
-                    mistakes.remedies.push(Remedy::Column(role.word(), header.names[column].clone()));
-                }
-            }
+            let remark = if file.is_hidden() {
+                format!("; the sheet is hidden, so {}", hints.choose_sheets)
+            } else {
+                String::new()
+            };
+            mistakes.add(|| format!("{}: the headers are {names}{remark}", file.locate(header.layout.header)));
         }
         mistakes
+    }
+}
+
+/// Removes the tables that are no rivals of a list, although they may be joined to it: a log of tests, and beside known
+/// targets a table that only proposals make a list.
+fn drop_additions(rivals: &mut Vec<Header>) {
+    if !rivals.iter().all(related::is_log_of_tests) {
+        rivals.retain(|header| !related::is_log_of_tests(header));
+    }
+    let knows = |header: &Header, is_wanted: fn(Role) -> bool| {
+        header.columns.iter().any(|(role, column)| is_wanted(role) && header.columns.is_certain(column))
+    };
+    if rivals.iter().any(|header| knows(header, Role::is_target)) {
+        rivals.retain(|header| knows(header, |role| role != Role::Name));
     }
 }
 
@@ -300,7 +341,7 @@ pub(in crate::import) fn forget_gone_columns(choices: &mut Choices, documents: &
     }
 }
 
-/// The keys of the IDs in a table.
+/// Returns the keys of the IDs in a table.
 fn ids(sheet: &Sheet) -> Vec<String> {
     let Some(column) = sheet.id_column() else { return Vec::new() };
     sheet.rows.iter().map(|row| key(cell(&row.cells, column))).collect()

@@ -3,8 +3,6 @@
 use super::names::key;
 use super::roles::Role;
 use super::sheet::Sheet;
-use super::vocabulary::headers::{TOPICS, Topic};
-use crate::cells::headings::{without_remark, words};
 use crate::cells::units::size_unit;
 use crate::import::warnings::Warnings;
 use crate::tabular::cell;
@@ -12,11 +10,8 @@ use std::collections::{BTreeMap, HashMap};
 
 /// Gives each row of such an application the sums.
 pub(super) fn add_sizes(sheet: &mut Sheet, warnings: &mut Warnings) {
-    let names_servers = |column: &usize| {
-        let mut words = words(without_remark(&sheet.header[*column]));
-        words.pop_if(|last| TOPICS.get(last) == Some(Topic::Label));
-        !sheet.columns.is_read(*column) && words.last().and_then(|word| TOPICS.get(word)) == Some(Topic::Server)
-    };
+    let names_servers =
+        |column: &usize| !sheet.columns.is_read(*column) && sheet.headings[*column].notation().names_servers;
     let columns: Vec<usize> = (0..sheet.header.len()).filter(names_servers).collect();
     if columns.is_empty() {
         return;
@@ -40,7 +35,8 @@ pub(super) fn add_sizes(sheet: &mut Sheet, warnings: &mut Warnings) {
     }
 }
 
-/// In the smallest of their units. None if a size is unreadable, has no server, or differs from another of its server.
+/// Returns the sum of the sizes in the smallest of their units. Returns `None` if a size is unreadable, has no server,
+/// or differs from another of its server.
 fn sum(sheet: &Sheet, rows: &[(usize, String)], role: Role) -> Option<String> {
     let column = sheet.columns.first(role)?;
     let mut by_server = HashMap::new();

@@ -1,24 +1,26 @@
 //! The header and the rows of one table.
 
-use super::columns::{Choices, Columns, has_usual_twins, id_column, is_time, is_twin, named};
+use super::choices::{Choices, named, option_name};
+use super::columns::Columns;
+use super::context::Context;
+use super::header::Header;
+use super::heading::Heading;
 use super::mistakes::Mistakes;
 use super::remarks::{is_none, is_stateless, is_unknown, note, without_note};
-use super::roles::{Role, target_pair};
+use super::roles::Role;
+use super::samples::Table;
 use super::suspects::Suspect;
-use super::target_pairs;
 use super::tier_tables::{self, TierTable};
-use super::tiers;
 use super::values::{Cell, NOT_UNDERSTOOD};
 use super::vocabulary::names::NameWord;
+use super::{kinds, reading, target_pairs, tiers};
 use crate::cells::date_words::is_total_label;
 use crate::cells::headings::{position, words};
 use crate::import::warnings::Warnings;
-use crate::tabular::{
-    CHECKSUM_COLUMN, File, HeaderCandidate, Score, cell, count_numbers, find_header, has_digit, without_header,
-};
+use crate::tabular::{CHECKSUM_COLUMN, File, HeaderCandidate, cell, count_numbers, find_header, has_digit};
 use csv::StringRecord;
-use hadr_core::phrase::{correction_help, quote};
-use std::collections::{BTreeMap, BTreeSet};
+use hadr_core::phrase::{all, correction_help, quote};
+use std::collections::BTreeSet;
 
 const MAX_ROWS: usize = 10_000;
 /// The most that the header of a table of teams usually has.
@@ -29,6 +31,8 @@ pub(super) const LEFT_OUT: &str = "totals and notes were left out";
 pub(in crate::import) struct Sheet<'t> {
     pub file: File<'t>,
     pub(super) header: Vec<String>,
+    /// What each text of the header says.
+    pub(super) headings: Vec<Heading>,
     /// The byte offset of the header.
     pub(super) at: usize,
     pub(super) columns: Columns,
@@ -38,11 +42,9 @@ pub(in crate::import) struct Sheet<'t> {
     /// The first line above its header that has a single text.
     pub(super) caption: Option<String>,
     pub(super) has_header: bool,
-    /// Whether its protections are descriptions, of which some may not be understood.
-    pub(super) has_descriptions: bool,
     /// Whether it only adds columns to a list, whose names it has.
     pub(super) is_joined: bool,
-    /// Those about the whole table.
+    /// The questions about the whole table.
     pub(super) questions: Vec<Suspect>,
     /// The texts of the rows that were left out.
     pub(super) unread_rows: Vec<String>,
@@ -57,7 +59,7 @@ pub(super) struct Row {
     pub has_sums: bool,
     /// The cells that may be misread.
     pub suspects: Vec<Suspect>,
-    /// By column: the texts that have been replaced.
+    /// The texts that have been replaced, each with its column.
     originals: Vec<(usize, String)>,
 }
 
@@ -66,7 +68,18 @@ impl Row {
         Self { cells, at, has_sums: false, suspects: Vec::new(), originals: Vec::new() }
     }
 
-    /// The text of a cell as the file has it.
+    /// Returns the rows below a header, or `None` if one is malformed.
+    pub fn below(file: File, header: &HeaderCandidate) -> Option<Vec<Self>> {
+        let mut rows = Vec::new();
+        let mut add = |cells: &StringRecord, at| {
+            rows.push(Self::new(cells.clone(), at));
+            Ok(true)
+        };
+        header.layout.rows(file, header.layout.body, &mut add).ok()?;
+        Some(rows)
+    }
+
+    /// Returns the text of a cell as the file has it.
     pub fn written(&self, column: usize) -> &str {
         self.originals.iter().find(|(at, _)| *at == column).map_or(cell(&self.cells, column), |(_, text)| text)
     }
@@ -79,220 +92,167 @@ impl Row {
     }
 }
 
-/// A row whose names have the necessary roles.
-#[derive(Clone)]
-pub(super) struct Header<'t> {
-    pub file: File<'t>,
-    pub columns: Columns,
-    pub row: HeaderCandidate,
-    /// The byte offset of the row above, if that is a part of the header.
-    upper_row: Option<usize>,
-    /// Those about the choice of this table.
-    pub questions: Vec<Suspect>,
+/// Sorts the rows of a file into those of one table, and those that are left out.
+struct RowSorter<'t, 'r> {
+    sheet: Sheet<'t>,
+    choices: &'r Choices<'r>,
+    warnings: &'r mut Warnings,
     is_only_input: bool,
+    /// The byte offset of the other row of a header that has two.
+    second_row: Option<usize>,
+    /// Whether the header of another table has been passed.
+    has_ended: bool,
+    /// Whether any row has a cell in a column that is read.
+    has_rows: bool,
+    /// The lines of the totals in a sheet, which may count the names in their column.
+    lines_of_totals: BTreeSet<usize>,
 }
 
-impl<'t> Header<'t> {
-    /// Of the rows with the most roles, the first. A later one can be data, such as `client,server`.
-    pub fn find(file: File<'t>, choices: &Choices, is_only_input: bool) -> Option<Self> {
-        let tier_tables = tier_tables::find(file, choices);
-        let own_names = |names: &[String]| match tier_tables.iter().find(|table| table.header == names) {
-            Some(table) => table.outside(names.iter().map(String::as_str)),
-            None => names.to_vec(),
-        };
-        let find = |names: &[String]| Columns::find(&own_names(names), choices, is_only_input);
-        let search = |text| {
-            let row = find_header(File { text, ..file }, &|names| find(names).map(|columns| columns.score()))?;
-            let columns = find(&row.names)?;
-            let mut header = Self { file, columns, row, upper_row: None, questions: Vec::new(), is_only_input };
-            header.row.names = own_names(&header.row.names);
-            Some(header)
-        };
-        let upward = std::iter::successors(search(file.text), |header| search(&file.text[..header.row.layout.header]));
-        let best = upward.max_by_key(|header| header.columns.score().stated);
-        let of_two_rows = |lower: &HeaderCandidate| Self::of_two_rows(file, lower, choices, is_only_input);
-        if let Some(best) =
-            best.as_ref().filter(|best| best.columns.roles().any(Role::is_target) && !choices.has_positions())
-        {
-            return of_two_rows(&best.row).or(Some(best.clone()));
+impl RowSorter<'_, '_> {
+    fn sort(&mut self, cells: &StringRecord, at: usize) -> Result<(), String> {
+        let texts = Vec::from_iter((0..cells.len()).map(|column| cell(cells, column).to_owned()));
+        let file = self.sheet.file;
+        let is_own_header = self.sheet.has_header && at == self.sheet.at || Some(at) == self.second_row;
+        // Excel takes the separator from a first line such as `sep=;`.
+        let is_directive = at == 0 && cell(cells, 0) == "sep=";
+        if is_own_header || is_directive || texts == self.sheet.header {
+            return Ok(());
         }
-        // CSV has a name that is merged over both rows only in the upper one. A position also fits that row.
-        let score = |names: &[String]| {
-            let names = own_names(names);
-            let is_lower = has_usual_twins(&names) || Columns::without_names(&names, choices).is_some();
-            is_lower.then_some(Score { stated: 0, is_preferred: true })
-        };
-        let lower = find_header(file, &score).filter(|row| score(&row.names).is_some());
-        let best = lower.iter().chain(best.as_ref().map(|best| &best.row)).find_map(of_two_rows).or(best);
-        if best.is_some() || !choices.has_positions() {
-            return best;
+        if at < self.sheet.at {
+            self.sort_above_header(cells, &texts, at);
+            return Ok(());
         }
-        let row = without_header(file);
-        Some(Self { file, columns: find(&row.names)?, row, upper_row: None, questions: Vec::new(), is_only_input })
+        self.has_ended = self.has_ended || at > self.sheet.at && self.begins_other_table(&texts);
+        if self.has_ended {
+            self.warnings.add(OTHER_TABLE, &file.locate(at));
+            self.sheet.leave_unread(cells);
+            return Ok(());
+        }
+        let row = Row::new(cells.clone(), at);
+        self.has_rows |= self.sheet.columns.iter().any(|(_, column)| !cell(cells, column).is_empty());
+        if file.is_sheet() && self.sheet.is_list() && self.sheet.is_total(&row) {
+            self.lines_of_totals.insert(file.line(at));
+        }
+        self.sheet.add(row, self.warnings).map_err(|problem| format!("{}: {problem}", file.locate(at)))
     }
 
-    /// Tells equal names apart by the row above, as in `RTO (Required)`, and takes the missing names from there.
-    fn of_two_rows(file: File<'t>, lower: &HeaderCandidate, choices: &Choices, is_only_input: bool) -> Option<Self> {
-        let mut above = None;
-        let before = File { text: &file.text[..lower.layout.header], ..file };
-        let mut note = |cells: &StringRecord, at| {
-            above = Some((cells.clone(), at));
-            Ok(true)
-        };
-        lower.layout.rows(before, 0, &mut note).ok()?;
-        let (upper, at) = above.filter(|(cells, _)| cells.iter().filter(|text| !text.trim().is_empty()).count() > 1)?;
-        let mut row = lower.clone();
-        // In CSV, the name of a group is only above its first column.
-        let mut group = "";
-        let mut has_twins = false;
-        for (column, name) in row.names.iter_mut().enumerate() {
-            let text = cell(&upper, column);
-            if name.is_empty() || name == text {
-                (*name, group) = (text.into(), "");
-            } else if !text.is_empty() {
-                group = text;
-            }
-            if is_twin(&lower.names, column) && !group.is_empty() {
-                *name = format!("{name} ({group})");
-                has_twins = true;
-            }
+    /// Takes the first title for the caption, and leaves out any other line.
+    fn sort_above_header(&mut self, cells: &StringRecord, texts: &[String], at: usize) {
+        let file = self.sheet.file;
+        let filled = Vec::from_iter(texts.iter().filter(|text| !text.is_empty()));
+        // The row just above the header of a sheet may only group the columns.
+        let is_upper_half = file.is_sheet() && file.line(at) + 1 == file.line(self.sheet.at) && filled.len() > 1;
+        if self.sheet.caption.is_none() && BTreeSet::from_iter(&filled).len() == 1 && is_title(filled[0]) {
+            self.sheet.caption = Some(filled[0].clone());
+        } else if !is_upper_half || self.is_header_of_list(texts) {
+            self.sheet.leave_unread(cells);
         }
-        let columns = Columns::find(&row.names, choices, is_only_input)?;
-        let adds_names = columns.first(Role::Name).is_some_and(|column| lower.names[column].is_empty());
-        (has_twins || adds_names).then_some(Self {
-            file,
-            columns,
-            row,
-            upper_row: Some(at),
-            questions: Vec::new(),
-            is_only_input,
-        })
+        self.warnings.add("lines above the header were left out", &file.locate(at));
     }
 
-    /// A header with a target, but none for the names. The likeliest column is proposed for them.
-    pub fn infer(file: File<'t>, choices: &Choices, is_only_input: bool) -> Option<Self> {
-        let find = |names: &[String]| Columns::without_names(names, choices);
-        let row = find_header(file, &|names| find(names).map(|columns| columns.score()))?;
-        let mut columns = find(&row.names)?;
-        let mut with_words: BTreeMap<usize, Vec<String>> = BTreeMap::new();
-        let mut note = |cells: &StringRecord, at| {
-            for (column, heading) in row.names.iter().enumerate().filter(|(column, _)| !columns.is_read(*column)) {
-                let text = cell(cells, column);
-                if text.contains(char::is_alphabetic) && !is_time(text, heading) && !file.is_banner(at) {
-                    with_words.entry(column).or_default().push(text.into());
-                }
-            }
-            Ok(true)
-        };
-        row.layout.rows(file, row.layout.body, &mut note).ok()?;
-        let most = with_words.values().map(Vec::len).max()?;
-        // Names fill their column and do not repeat. So do codes such as `A01`, which are the second choice.
-        let (&column, _) = with_words.iter().min_by_key(|(_, texts)| {
-            let repeats = BTreeSet::from_iter(*texts).len() < texts.len();
-            (2 * texts.len() <= most, repeats, texts.iter().all(|text| has_digit(text)))
-        })?;
-        columns.add(Role::Name, column);
-        Some(Self { file, columns, row, upper_row: None, questions: Vec::new(), is_only_input })
+    /// Whether a row is the header of another list, or of a table of teams. Reading each row of a long list as a header
+    /// would take long, so most are ruled out by their looks.
+    fn begins_other_table(&self, texts: &[String]) -> bool {
+        // A sheet may begin with an empty column, and then any row begins like the header.
+        let has_numbers = self.sheet.file.is_sheet() && texts.iter().any(|text| is_number(text));
+        if self.sheet.header.first() == texts.first() && !has_numbers && self.is_header_of_list(texts) {
+            return true;
+        }
+        !texts.iter().any(|text| has_digit(text))
+            && texts.iter().filter(|text| !text.is_empty()).count() <= FEW_CELLS
+            && kinds::teams(texts, self.choices).is_some()
+    }
+
+    fn is_header_of_list(&self, texts: &[String]) -> bool {
+        kinds::list_or_calls(texts, self.choices, self.is_only_input).is_some_and(|columns| columns.is_list)
     }
 }
 
 impl<'t> Sheet<'t> {
+    /// Reads the rows below a header. The columns keep the roles by which it was found, until [`Self::read_columns`].
     pub(super) fn read(header: Header<'t>, choices: &Choices, warnings: &mut Warnings) -> Result<Self, Mistakes> {
-        let Header {
-            file,
-            mut columns,
-            row: HeaderCandidate { layout, names, .. },
-            upper_row,
-            mut questions,
-            is_only_input,
-        } = header;
-        questions.extend(columns.keep_first_of_each_role(&names, choices.hints, warnings));
+        let Header { file, columns, row: HeaderCandidate { layout, names, .. }, second_row, questions, is_only_input } =
+            header;
         let mut tier_tables = tier_tables::find(file, choices);
         tier_tables.retain(|table| table.at != layout.header || !columns.is_read(table.span.start));
-        // A target without a value becomes an untested objective.
-        let needs_value = |column: &usize| columns.role_of(*column).is_some_and(|role| !role.is_target());
-        let with_values: Vec<usize> = (0..names.len()).filter(needs_value).collect();
         let table = Self::new(file, names, layout.header, columns, Vec::new(), layout.separator);
-        let mut sheet = Self { has_header: layout.has_header(), questions, ..table };
-        let mut has_ended = false;
-        let mut has_rows = false;
-        // A total may count the names in their column.
-        let mut lines_of_totals = BTreeSet::new();
+        let mut sorter = RowSorter {
+            sheet: Self { has_header: layout.has_header(), questions, ..table },
+            choices,
+            warnings,
+            is_only_input,
+            second_row,
+            has_ended: false,
+            has_rows: false,
+            lines_of_totals: BTreeSet::new(),
+        };
         layout.rows(file, 0, &mut |cells, at| {
-            let tier_table = tier_tables.iter().find(|table| table.has_row(at));
-            let outside = tier_table.map(|table| StringRecord::from(table.outside(cells)));
-            let cells = outside.as_ref().unwrap_or(cells);
-            let texts = || (0..cells.len()).map(|column| cell(cells, column));
-            let is_own_header = sheet.has_header && at == layout.header || Some(at) == upper_row;
-            // Excel takes the separator from a first line such as `sep=;`.
-            let is_directive = at == 0 && cell(cells, 0) == "sep=";
-            if is_own_header
-                || is_directive
-                || texts().eq(&sheet.header)
-                || outside.is_some() && texts().all(str::is_empty)
-            {
-                return Ok(true);
-            }
-            // The upper row of a header only groups the columns.
-            let is_upper_half = file.is_sheet()
-                && file.line(at) + 1 == file.line(layout.header)
-                && texts().filter(|text| !text.is_empty()).count() > 1;
-            let is_below_like_header =
-                at > layout.header && sheet.header.first().is_some_and(|first| first == cell(cells, 0));
-            let is_header = || {
-                let names: Vec<String> = texts().map(String::from).collect();
-                Columns::find(&names, choices, is_only_input).is_some_and(|other| other.is_list)
-            };
-            // A sheet may begin with an empty column, and then any row begins like the header.
-            let is_suspect = is_below_like_header && !(file.is_sheet() && cells.iter().any(is_number));
-            // Reading each row of a long list as a header would take long.
-            let is_of_teams = || {
-                at > layout.header
-                    && !texts().any(has_digit)
-                    && texts().filter(|text| !text.is_empty()).count() <= FEW_CELLS
-                    && Columns::of_teams(&Vec::from_iter(texts().map(String::from)), choices).is_some()
-            };
-            has_ended = has_ended || is_suspect && is_header() || is_of_teams();
-            if has_ended {
-                warnings.add(OTHER_TABLE, &file.locate(at));
-                sheet.leave_unread(cells);
-            } else if at < layout.header {
-                let filled: BTreeSet<&str> = texts().filter(|text| !text.is_empty()).collect();
-                if sheet.caption.is_none() && filled.len() == 1 && filled.iter().all(|text| is_title(text)) {
-                    sheet.caption = filled.first().map(|text| (*text).into());
-                } else if !is_upper_half || is_header() {
-                    sheet.leave_unread(cells);
-                }
-                warnings.add("lines above the header were left out", &file.locate(at));
-            } else {
-                let row = Row::new(cells.clone(), at);
-                has_rows |= sheet.columns.iter().any(|(_, column)| !cell(cells, column).is_empty());
-                if file.is_sheet() && sheet.is_list() && sheet.is_total(&row) {
-                    lines_of_totals.insert(file.line(at));
-                }
-                sheet.add(row, warnings).map_err(|problem| format!("{}: {problem}", file.locate(at)))?;
+            match tier_tables.iter().find(|table| table.has_row(at)).map(|table| table.outside(cells)) {
+                Some(outside) if outside.iter().all(|text| text.trim().is_empty()) => {}
+                Some(outside) => sorter.sort(&StringRecord::from(outside), at)?,
+                None => sorter.sort(cells, at)?,
             }
             Ok(true)
         })?;
-        let name = sheet.columns.first(Role::Name);
-        file.check_formulas(layout.header, name.as_slice(), &|line| !lines_of_totals.contains(&line))?;
-        let rows = if file.is_sheet() { &sheet.rows[..] } else { &[] };
-        let lines: BTreeSet<usize> = rows.iter().map(|row| file.line(row.at)).collect();
-        file.check_formulas(layout.header, &with_values, &|line| lines.contains(&line))?;
+        let RowSorter { sheet, has_rows, lines_of_totals, .. } = sorter;
+        sheet.check_formulas(&lines_of_totals)?;
         if sheet.rows.is_empty() {
-            let place = file.locate(layout.header);
-            let problem = match name.filter(|_| has_rows) {
+            let problem = match sheet.columns.first(Role::Name).filter(|_| has_rows) {
                 Some(column) => {
                     format!("no row has a name under {}: {}", quote(&sheet.header[column]), choices.hints.fill_names)
                 }
                 None => "no row follows this header: check that the export is complete".into(),
             };
-            return Err(format!("{place}: {problem}").into());
+            return Err(format!("{}: {problem}", file.locate(layout.header)).into());
         }
         Ok(sheet)
     }
 
-    /// The tables of tiers and of teams in a file, other than one that has been read as a list.
+    /// Returns an error if a formula without a value hides a name or another cell that is read. A target is exempt,
+    /// since it becomes an untested objective.
+    fn check_formulas(&self, lines_of_totals: &BTreeSet<usize>) -> Result<(), Mistakes> {
+        let file = self.file;
+        let name = self.columns.first(Role::Name);
+        file.check_formulas(self.at, name.as_slice(), &|line| !lines_of_totals.contains(&line))?;
+        let needs_value = |column: &usize| self.columns.role_of(*column).is_some_and(|role| !role.is_target());
+        let with_values = Vec::from_iter((0..self.header.len()).filter(needs_value));
+        let rows = if file.is_sheet() { &self.rows[..] } else { &[] };
+        let lines = BTreeSet::from_iter(rows.iter().map(|row| file.line(row.at)));
+        Ok(file.check_formulas(self.at, &with_values, &|line| lines.contains(&line))?)
+    }
+
+    /// Gives the columns of a list their roles, now that the cells of all tables are known. Any other table keeps the
+    /// roles by which it was found.
+    pub(super) fn read_columns(&mut self, context: &Context, choices: &Choices, warnings: &mut Warnings) {
+        if self.is_list() {
+            let table = Table {
+                header: &self.header,
+                headings: &self.headings,
+                rows: self.rows.iter().collect(),
+                title: self.file.title(),
+                is_joined: self.is_joined,
+            };
+            self.columns = reading::read(&table, self.columns.only_names(), context, choices);
+        }
+        for role in BTreeSet::from_iter(self.columns.roles().filter(|role| !role.is_dependency())) {
+            self.keep_first_column(role, choices, warnings);
+        }
+    }
+
+    /// Leaves a role only its first column, and asks about that if it has several.
+    fn keep_first_column(&mut self, role: Role, choices: &Choices, warnings: &mut Warnings) {
+        let columns = Vec::from_iter(self.columns.all(role));
+        let [first, _, ..] = columns[..] else { return };
+        let options = Vec::from_iter(columns.iter().map(|column| option_name(&self.header, *column)));
+        let hints = choices.hints;
+        let help = if options[0] == self.header[first] { hints.choose_column } else { hints.choose_position };
+        warnings.add(format!("these columns have the same role, and the first was read; {help}"), &all(&options));
+        let doubt = format!("the columns {} may each be the `{}`, and the first is read", all(&options), role.word());
+        self.questions.push(Suspect::new(role, &options[0], doubt).read_as("the column that is read"));
+        self.columns.retain(|other, column| other != role || column == first);
+    }
+
+    /// Returns the tables of tiers and of teams in a file, other than one that has been read as a list.
     pub(super) fn lookups(file: File<'t>, choices: &Choices, read: &[Self]) -> Vec<Self> {
         let is_read = read.iter().any(|other| other.file.title() == file.title());
         let mut sheets = Vec::from_iter(if is_read { None } else { Self::of_teams(file, choices) });
@@ -308,17 +268,12 @@ impl<'t> Sheet<'t> {
         sheets
     }
 
-    /// None unless a size has a digit, since `Members` may also hold names.
+    /// Returns the table of teams in a file. One of its sizes must have a digit, since `Members` may also hold names.
     fn of_teams(file: File<'t>, choices: &Choices) -> Option<Self> {
-        let HeaderCandidate { layout, names, .. } =
-            find_header(file, &|names| Some(Columns::of_teams(names, choices)?.score()))?;
-        let columns = Columns::of_teams(&names, choices)?;
-        let mut rows = Vec::new();
-        let mut add = |cells: &StringRecord, at| {
-            rows.push(Row::new(cells.clone(), at));
-            Ok(true)
-        };
-        layout.rows(file, layout.body, &mut add).ok()?;
+        let header = find_header(file, &|names| Some(kinds::teams(names, choices)?.score()))?;
+        let columns = kinds::teams(&header.names, choices)?;
+        let rows = Row::below(file, &header)?;
+        let HeaderCandidate { layout, names, .. } = header;
         let sheet = Self::new(file, names, layout.header, columns, rows, layout.separator);
         sheet.rows.iter().any(|row| has_digit(sheet.text(row, Role::TeamSize))).then_some(sheet)
     }
@@ -333,6 +288,7 @@ impl<'t> Sheet<'t> {
     ) -> Self {
         Self {
             file,
+            headings: Heading::of_row(&header),
             header,
             at,
             columns,
@@ -340,7 +296,6 @@ impl<'t> Sheet<'t> {
             tier: None,
             caption: None,
             has_header: true,
-            has_descriptions: false,
             is_joined: false,
             questions: Vec::new(),
             unread_rows: Vec::new(),
@@ -352,9 +307,9 @@ impl<'t> Sheet<'t> {
         self.columns.is_list
     }
 
-    /// The column of the IDs, also before the reading has given it that role.
+    /// Returns the column of the IDs, also before the reading has given it that role.
     pub(super) fn id_column(&self) -> Option<usize> {
-        self.columns.first(Role::Id).or_else(|| id_column(&self.header))
+        self.columns.first(Role::Id).or_else(|| self.headings.iter().position(|heading| heading.suggests(Role::Id)))
     }
 
     /// Whether it is a table of tiers or of teams.
@@ -362,7 +317,8 @@ impl<'t> Sheet<'t> {
         self.columns.first(Role::Name).is_none()
     }
 
-    /// The left-over ones with a filled cell. A table of tiers begins with their column, and may have a list to its left.
+    /// Returns the left-over columns that have a filled cell. A table of tiers begins with their column, and may have a
+    /// list to its left.
     pub(super) fn unread_columns(&self) -> impl Iterator<Item = usize> {
         let start = self.columns.first(Role::Tier).filter(|_| self.is_lookup()).unwrap_or(0);
         let is_filled = |column: usize| self.rows.iter().any(|row| !cell(&row.cells, column).is_empty());
@@ -375,7 +331,7 @@ impl<'t> Sheet<'t> {
         if self.header[column].is_empty() { format!("column {}", column + 1) } else { self.header[column].clone() }
     }
 
-    /// Empty if there is no such column.
+    /// Returns the text of a row for a role, which is empty if the role has no column.
     pub(super) fn text<'r>(&self, row: &'r Row, role: Role) -> &'r str {
         let text = self.columns.first(role).map_or("", |column| cell(&row.cells, column));
         self.target_pair(role).and_then(|order| target_pairs::part(text, order, role)).unwrap_or(text)
@@ -388,27 +344,27 @@ impl<'t> Sheet<'t> {
     }
 
     fn target_pair(&self, role: Role) -> Option<[Role; 2]> {
-        if role.is_target() { target_pair(&self.header[self.columns.first(role)?]) } else { None }
+        if role.is_target() { self.heading(role)?.pair } else { None }
     }
 
-    /// None if there is no such column, or the cell states no value.
+    /// Returns the header of the column of a role.
+    pub(super) fn heading(&self, role: Role) -> Option<&Heading> {
+        Some(&self.headings[self.columns.first(role)?])
+    }
+
+    /// Returns the cell of a row for a role, or `None` if the role has no column or the cell states no value.
     pub(super) fn cell<'r>(&'r self, row: &'r Row, role: Role) -> Option<Cell<'r>> {
-        let mut heading = self.header[self.columns.first(role)?].as_str();
-        // As in `RTO (hours) / RPO (min)`. A unit that is stated once is that of both.
-        if let Some((order, halves)) = self.target_pair(role).zip(target_pairs::halves(heading))
-            && (halves.iter().all(|half| !note(half).is_empty()) || !heading.contains(['(', '[']))
-        {
-            heading = halves[usize::from(order[1] == role)];
-        }
+        let heading = self.heading(role)?.part_for(role);
         let text = self.text(row, role);
         // `None` may be the strictest target of all, and `TBD (4 h)` has one in its remark.
         let may_be_target =
             || !is_stateless(text) && (without_note(text).eq_ignore_ascii_case("none") || has_digit(note(text)));
         let has_value = !is_none(text) && !is_unknown(text) || role.is_target() && may_be_target();
-        has_value.then(|| Cell { text, heading, is_comma_separated: self.separator == b',', doubts: Vec::new() })
+        has_value.then(|| Cell { is_comma_separated: self.separator == b',', ..Cell::new(text, heading) })
     }
 
-    /// `problem` completes a sentence about the cell, whose column must exist.
+    /// Returns a question on the cell of a role, which must have a column. `problem` completes a sentence about the
+    /// cell.
     pub(super) fn suspect(&self, row: &Row, role: Role, problem: &str) -> Suspect {
         self.suspect_in(row, role, self.columns.first(role).expect("the cell has been read"), problem)
     }
@@ -420,7 +376,7 @@ impl<'t> Sheet<'t> {
         Suspect { role, ..Suspect::new(self.columns.role_of(column).unwrap_or(role), text, doubt) }
     }
 
-    /// That of a cell that cannot be read.
+    /// Returns the question on a cell that cannot be read.
     pub(super) fn question(&self, row: &Row, role: Role, problem: &str) -> Suspect {
         self.suspect(row, role, problem).read_as(NOT_UNDERSTOOD)
     }
@@ -429,7 +385,8 @@ impl<'t> Sheet<'t> {
         self.unread_rows.extend(row_text(cells));
     }
 
-    /// `Total applications`, `Tier 1 subtotal` or `Summe`, in any column, but not `Total Rewards`.
+    /// Whether a row is labeled as a total, as by `Tier 1 subtotal` or `Summe` in any column, but not by `Total
+    /// Rewards`.
     fn is_total(&self, row: &Row) -> bool {
         let name = self.text(row, Role::Name);
         // `tidy` knows other totals by their sums, but only if those are calculated.
@@ -477,7 +434,7 @@ impl<'t> Sheet<'t> {
     }
 }
 
-/// The cells of a row in one line. A merged cell counts once. None if all are empty.
+/// Returns the cells of a row in one line, or `None` if all are empty. A merged cell counts once.
 pub(super) fn row_text(cells: &StringRecord) -> Option<String> {
     let mut texts = Vec::from_iter(cells.iter().map(str::trim).filter(|text| !text.is_empty()));
     texts.dedup();
@@ -495,7 +452,7 @@ fn is_number(text: &str) -> bool {
     text.starts_with(|c: char| c.is_ascii_digit())
 }
 
-/// Each `--column` must name a column of some table.
+/// Returns an error unless each `--column` names a column of some table.
 pub(in crate::import) fn check_choices(choices: &Choices, sheets: &[Sheet]) -> Result<(), String> {
     let names: Vec<String> = sheets.iter().flat_map(|sheet| &sheet.header).cloned().collect();
     let Some((_, name)) = choices.names.iter().find(|(_, name)| !name.is_empty() && named(&names, name).is_empty())

@@ -1,8 +1,10 @@
 //! Lists the tables of the inputs and the role of each column, so that a page can offer other choices.
 
 use super::appearance::check_appearance;
-use super::columns::{Choices, option_name};
+use super::choices::{Choices, option_name};
+use super::header::widest_row;
 use super::proposal::Proposal;
+use super::reading::read_header;
 use super::roles::{ROLES, Role};
 use super::search::{Search, forget_gone_columns};
 use super::sheet::{Row, Sheet};
@@ -13,13 +15,13 @@ use super::{applications, dependencies, meanings};
 use crate::import::Options;
 use crate::import::hints::PAGE;
 use crate::import::warnings::Warnings;
-use crate::tabular::{Document, File, Score, cell, find_header, has_suffix, without_lock_files};
+use crate::tabular::{Document, File, cell, has_suffix, without_lock_files};
 use csv::StringRecord;
 use serde_json::{Value, json};
 
 const SAMPLE_ROWS: usize = 3;
 
-/// The `Survey` of `player/types.js`. It also has the tables of an import that fails, whose error says why.
+/// Returns the `Survey` of `player/types.js`. It also has the tables of an import that fails, whose error says why.
 pub fn survey(files: &[(&str, &[u8])], options: &Options) -> Value {
     let files = without_lock_files(files);
     let none = Options::default();
@@ -48,7 +50,7 @@ pub fn survey(files: &[(&str, &[u8])], options: &Options) -> Value {
                 "file": document.name,
                 "sheet": document.has_parts().then(|| part.title()),
                 "is_read": sheet.is_some(),
-                "columns": sheet.map_or_else(|| likely_columns(part, &choices), |sheet| read_columns(sheet, &choices)),
+                "columns": sheet.map_or_else(|| unread_columns(part, &choices), |sheet| read_columns(sheet, &choices)),
             }));
         }
     }
@@ -77,7 +79,7 @@ pub fn has_list(name: &str, bytes: &[u8]) -> bool {
     document.is_workbook() || sheets().iter().any(Sheet::is_list)
 }
 
-/// With the names of the applications, one of which a dependency may mean.
+/// Returns the distinct values, and the names of the applications, one of which a dependency may mean.
 fn values(sheets: &[Sheet], choices: &Choices) -> (Vec<meanings::Value>, Vec<String>) {
     let geography =
         Geography::of(sheets, choices.options.lost_site.as_deref()).or_else(|_| Geography::of(sheets, None));
@@ -95,7 +97,7 @@ fn describe(value: &meanings::Value) -> Value {
         "text": value.text,
         "count": value.count,
         "meaning": value.meaning(),
-        "answer": value.answer.unwrap_or(&value.text),
+        "answer": value.answer.as_ref().unwrap_or(&value.text),
         "is_question": value.problem.is_some(),
         "is_proposed": value.proposal.is_some(),
         "problem": value.problem,
@@ -119,26 +121,20 @@ fn read_columns(sheet: &Sheet, choices: &Choices) -> Vec<Value> {
     })
 }
 
-/// Those below the likeliest header of a table that was not read.
-fn likely_columns(file: File, choices: &Choices) -> Vec<Value> {
-    let recognize = |names: &[String]| {
-        let stated = choices.roles(names).len();
-        (stated > 0 && names.len() > 1).then_some(Score { stated, is_preferred: true })
-    };
-    let Some(header) = find_header(file, &recognize) else { return Vec::new() };
+/// Describes the columns of a table that was not read, with the roles that their headers suggest.
+fn unread_columns(file: File, choices: &Choices) -> Vec<Value> {
+    let Some(header) = widest_row(file) else { return Vec::new() };
     let mut rows = Vec::new();
     // The rows before a malformed one are a sample too.
     _ = header.layout.rows(file, header.layout.body, &mut |cells, _| {
         rows.push(cells.clone());
         Ok(rows.len() < SAMPLE_ROWS)
     });
-    let roles = choices.roles(&header.names);
-    columns(&header.names, &rows, &|_| None, &|column| {
-        roles.iter().find(|(_, at)| *at == column).map(|(role, _)| *role)
-    })
+    let found = read_header(&header.names, choices);
+    columns(&header.names, &rows, &|_| None, &|column| found.stated_role(column))
 }
 
-/// An option cannot name a column without a header.
+/// Describes each column that has a header. An option could not name any other.
 fn columns(
     header: &[String],
     rows: &[StringRecord],

@@ -19,13 +19,17 @@ pub(super) struct Suspect {
     /// Whether most rows rest on it, so that it sets none apart.
     pub is_shared: bool,
     /// The meaning that it is read with, if its own words do not give that.
-    pub meaning: Option<&'static str>,
+    pub meaning: Option<String>,
     /// Whether the step that confirms the reading also settles it.
     pub is_proposed: bool,
+    /// The name of its row, if its text is one such as `TBD`, whose answer holds for no other row.
+    pub row: Option<String>,
+    /// The text and the header of the cell as a sentence names them, if the question is on the end of a range.
+    pub range_cell: Option<String>,
 }
 
 impl Suspect {
-    /// `text` is what `--value` calls it.
+    /// Returns a question on the cells that `--value` calls `text`.
     pub fn new(role: Role, text: &str, doubt: String) -> Self {
         Self {
             role,
@@ -36,6 +40,8 @@ impl Suspect {
             is_shared: false,
             meaning: None,
             is_proposed: false,
+            row: None,
+            range_cell: None,
         }
     }
 
@@ -52,7 +58,8 @@ impl Suspect {
     }
 }
 
-/// The argument of `--value` that confirms a text. A meaning follows its last `=`, so a text with one gets another.
+/// Returns the argument of `--value` that confirms a text. A meaning follows its last `=`, so a text with one gets
+/// another.
 pub(super) fn confirmation(role: Role, text: &str, meaning: Option<&str>) -> String {
     let mark = if text.contains('=') || meaning.is_some() { "=" } else { "" };
     format!("{}:{}{mark}{}", role.word(), displayed(text), meaning.unwrap_or_default())

@@ -1,20 +1,19 @@
-//! Corrects what only the rows of a table can show: columns of free text, totals, and lists that only add dependencies.
+//! Corrects what only the rows of a table can show: totals, section headings, and lists that only add dependencies.
 
-use super::columns::Choices;
+use super::choices::Choices;
 use super::names::key;
 use super::roles::Role;
 use super::sheet::{LEFT_OUT, Row, Sheet, row_text};
 use super::suspects::Suspect;
-use super::values::Cell;
 use super::vocabulary::names::NameWord;
 use super::{
-    appearance, descriptions, doubts, joining, last_tests, meanings, protections, servers, supplements, tiers, titles,
+    appearance, descriptions, doubts, joining, last_tests, meanings, row_answers, servers, supplements, tiers, titles,
 };
 use crate::cells::headings::words;
 use crate::import::warnings::Warnings;
-use crate::tabular::{cell, has_digit};
+use crate::tabular::cell;
 use hadr_core::phrase::quote;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::HashSet;
 
 /// The memory, the size of the data, and the users.
 type Amounts = [f64; 3];
@@ -29,7 +28,7 @@ pub(super) fn tidy(sheets: &mut [Sheet], choices: &Choices, warnings: &mut Warni
     }
     sheets.iter_mut().for_each(appearance::clear_placeholders);
     meanings::apply(sheets, choices);
-    drop_free_text(sheets, choices, warnings);
+    row_answers::apply(sheets, choices);
     let has_several_lists = sheets.iter().filter(|sheet| sheet.is_list() && !sheet.is_joined).count() > 1;
     for position in 0..sheets.len() {
         if !sheets[position].is_list() || sheets[position].is_joined {
@@ -92,47 +91,11 @@ fn only_adds_dependencies(position: usize, sheets: &[Sheet]) -> bool {
     sheet.rows.iter().all(|row| listed.contains(&key(sheet.text(row, Role::Name))))
 }
 
-/// A known header can have another meaning, such as `Users` above groups of people. Tables that share it are judged together.
-fn drop_free_text(sheets: &mut [Sheet], choices: &Choices, warnings: &mut Warnings) {
-    let roles = [Role::Tier, Role::Recovery, Role::DataSize, Role::Users, Role::Protection];
-    for role in roles.into_iter().filter(|role| !choices.has(*role)) {
-        let mut by_header: BTreeMap<String, Vec<&mut Sheet>> = BTreeMap::new();
-        for sheet in sheets.iter_mut().filter(|sheet| sheet.is_list()) {
-            if let Some(column) = sheet.columns.first(role) {
-                by_header.entry(sheet.header[column].clone()).or_default().push(sheet);
-            }
-        }
-        for (header, group) in by_header {
-            let cells = group.iter().flat_map(|sheet| sheet.rows.iter().filter_map(move |row| sheet.cell(row, role)));
-            let cells: Vec<Cell> = cells.collect();
-            if !is_free_text(role, cells) {
-                continue;
-            }
-            if role == Role::Protection {
-                group.into_iter().for_each(|sheet| sheet.has_descriptions = true);
-            } else {
-                warnings.add("these columns hold free text instead of values, so they were not read", &header);
-                group.into_iter().for_each(|sheet| sheet.columns.remove(role));
-            }
-        }
-    }
-}
-
-/// No cell is a value. In a description of methods, some may be one by chance.
-fn is_free_text(role: Role, mut cells: Vec<Cell>) -> bool {
-    cells.len() > 1
-        && match role {
-            Role::Protection => 2 * cells.iter().filter(|cell| protections::is_name(cell.text)).count() < cells.len(),
-            Role::Tier => !cells.iter_mut().any(|cell| has_digit(cell.text) || cell.tier().is_ok()),
-            _ => !cells.iter().any(|cell| has_digit(cell.text)),
-        }
-}
-
 fn name_words(sheet: &Sheet, row: &Row) -> Vec<NameWord> {
     words(sheet.text(row, Role::Name)).iter().map(|word| NameWord::of(word)).collect()
 }
 
-/// The offsets of the rows that stand for all others, such as `Overall system`.
+/// Returns the offsets of the rows that stand for all others, such as `Overall system`.
 fn summaries(sheet: &Sheet, all: &[Sheet]) -> HashSet<usize> {
     let is_whole = |word: &NameWord| matches!(word, NameWord::All | NameWord::Whole | NameWord::Total);
     let is_summary = |row: &&Row| {
@@ -145,8 +108,8 @@ fn summaries(sheet: &Sheet, all: &[Sheet]) -> HashSet<usize> {
     if rows.len() < sheet.rows.len() { rows } else { HashSet::new() }
 }
 
-/// The offsets of the rows without a tier or a target whose amounts are sums: of the rows since the last total, or of
-/// all rows that have a tier or a target.
+/// Returns the offsets of the rows without a tier or a target whose amounts are sums: of the rows since the last total,
+/// or of all rows that have a tier or a target.
 fn totals(sheet: &Sheet, all: &[Sheet]) -> HashSet<usize> {
     let is_ranked = |row: &Row| [Role::Tier, Role::Rto, Role::Rpo].iter().any(|role| sheet.cell(row, *role).is_some());
     let has_label =
@@ -197,7 +160,7 @@ impl Sum {
     }
 }
 
-/// Zero where a cell is empty or unreadable.
+/// Returns the amounts of a row, with zero for a cell that is empty or unreadable.
 fn amounts(sheet: &Sheet, row: &Row) -> Amounts {
     let bytes = |role| sheet.cell(row, role).and_then(|mut cell| cell.size().ok()?).map_or(0.0, |size| size.bytes);
     let users = sheet.cell(row, Role::Users).and_then(|mut cell| cell.count().ok());

@@ -1,14 +1,18 @@
 //! Finds the tables that give each tier its targets. They may stand above, below or beside a list, or alone.
 
-use super::columns::{Choices, Columns};
+use super::choices::Choices;
+use super::columns::Columns;
+use super::reading::read_header;
 use super::remarks::without_note;
-use super::roles::Role;
+use super::roles::{Role, stems};
+use super::sheet::Sheet;
 use super::tiers;
-use super::vocabulary::cells::{TIER_LABELS, TIER_STEMS};
+use super::vocabulary::stems::Stem;
 use crate::cells::headings::words;
-use crate::tabular::{File, cell, without_header};
+use crate::tabular::{File, cell, has_digit, without_header};
 use csv::StringRecord;
-use std::collections::HashSet;
+use hadr_core::spelling::folded;
+use std::collections::{HashMap, HashSet};
 use std::ops::Range;
 
 pub(super) struct TierTable {
@@ -19,7 +23,7 @@ pub(super) struct TierTable {
     /// Its columns, of which the first has the tiers.
     pub span: Range<usize>,
     pub columns: Columns,
-    /// Each with its byte offset.
+    /// Its rows, each with its byte offset.
     pub rows: Vec<(usize, StringRecord)>,
     pub separator: u8,
     /// A column that names each tier, as `Gold` does.
@@ -28,9 +32,6 @@ pub(super) struct TierTable {
 
 pub(super) fn find(file: File, choices: &Choices) -> Vec<TierTable> {
     let mut tables: Vec<TierTable> = Vec::new();
-    if !has_stem(file.text) {
-        return tables;
-    }
     let layout = without_header(file).layout;
     let mut is_open = false;
     // Whoever reads the list reports a malformed row.
@@ -48,12 +49,33 @@ pub(super) fn find(file: File, choices: &Choices) -> Vec<TierTable> {
         Ok(true)
     });
     // On a sheet `Tiers`, the names may be any words.
-    let is_titled = has_stem(file.title()) && words(file.title()).len() <= 2 && tiers::in_title(file.title()).is_none();
+    let is_titled = stems(file.title()).has(Stem::Tier)
+        && words(file.title()).len() <= 2
+        && tiers::in_title(file.title()).is_none();
     for table in &mut tables {
         table.names.take_if(|column| is_titled && table.header[*column].eq_ignore_ascii_case("name"));
     }
     tables.retain(TierTable::has_one_row_for_each_tier);
     tables
+}
+
+/// Returns the tier of each name that the tables of tiers have in an unread column beside their tiers. The names are
+/// [`folded`].
+pub(super) fn defined_names<'s>(sheets: impl Iterator<Item = &'s Sheet<'s>>) -> HashMap<String, String> {
+    let mut tiers = HashMap::new();
+    for sheet in sheets.filter(|sheet| sheet.is_lookup()) {
+        let Some(of_tiers) = sheet.columns.first(Role::Tier) else { continue };
+        if sheet.columns.is_read(of_tiers + 1) {
+            continue;
+        }
+        for row in &sheet.rows {
+            let name = folded(cell(&row.cells, of_tiers + 1));
+            if name.contains(char::is_alphabetic) {
+                tiers.insert(name, cell(&row.cells, of_tiers).to_owned());
+            }
+        }
+    }
+    tiers
 }
 
 impl TierTable {
@@ -62,43 +84,42 @@ impl TierTable {
         at == self.at || self.rows.binary_search_by_key(&at, |(own, _)| *own).is_ok()
     }
 
-    /// The cells of a row that are outside the table.
+    /// Returns the cells of a row, of which those inside the table are emptied.
     pub fn outside<'c>(&self, cells: impl IntoIterator<Item = &'c str>) -> Vec<String> {
         let texts = cells.into_iter().enumerate().map(|(at, text)| if self.span.contains(&at) { "" } else { text });
         texts.map(String::from).collect()
     }
 
-    /// The empty table whose header is in this row, between empty cells.
+    /// Returns the table, still without rows, whose header is a part of this row between empty cells.
     fn below(cells: &StringRecord, at: usize, separator: u8, choices: &Choices) -> Option<Self> {
         let is_empty = |column: &usize| cell(cells, *column).is_empty();
         let is_start = |column: &usize| !is_empty(column) && (*column == 0 || is_empty(&(column - 1)));
-        for start in (0..cells.len()).filter(is_start).filter(|start| has_stem(cell(cells, *start))) {
-            if tiers::is_tier(cell(cells, start)) {
+        for start in (0..cells.len()).filter(is_start) {
+            let span = start..(start..cells.len()).find(is_empty).unwrap_or(cells.len());
+            if !may_be_header(cells, span.clone()) {
                 continue;
             }
-            let span = start..(start..cells.len()).find(is_empty).unwrap_or(cells.len());
             let header: Vec<String> = (0..cells.len()).map(|column| cell(cells, column).into()).collect();
-            let roles = |is_inside: bool| {
-                let kept = |column: usize| span.contains(&column) == is_inside;
-                let names = header.iter().enumerate().map(|(at, name)| if kept(at) { name.clone() } else { "".into() });
-                choices.roles(&Vec::from_iter(names))
+            let read = |is_inside: bool| {
+                let is_kept = |column: usize| span.contains(&column) == is_inside;
+                let names =
+                    header.iter().enumerate().map(|(at, name)| if is_kept(at) { name.clone() } else { "".into() });
+                read_header(&Vec::from_iter(names), choices)
             };
-            let has = |roles: &[(Role, usize)], role| roles.iter().find(|own| own.0 == role).map(|own| own.1);
-            let (inside, outside) = (roles(true), roles(false));
+            let (inside, outside) = (read(true), read(false));
             // In `Application,,Tier,RTO`, the tiers are those of the applications.
-            let is_part_of_list = has(&outside, Role::Name).is_some() && has(&outside, Role::Tier).is_none();
-            if has(&inside, Role::Tier) == Some(start) && inside.iter().any(|own| own.0.is_target()) && !is_part_of_list
-            {
-                let names = has(&inside, Role::Name);
-                let is_read = |(role, _): &(Role, usize)| *role == Role::Tier || role.is_target();
-                let columns = Columns::of_lookup(inside.into_iter().filter(is_read).collect());
+            let is_part_of_list = outside.first(Role::Name).is_some() && outside.first(Role::Tier).is_none();
+            if inside.first(Role::Tier) == Some(start) && inside.has_target() && !is_part_of_list {
+                let names = inside.first(Role::Name);
+                let roles = inside.iter().filter(|(role, _)| *role == Role::Tier || role.is_target());
+                let columns = inside.with_roles(roles.collect());
                 return Some(Self { at, header, span, columns, rows: Vec::new(), separator, names });
             }
         }
         None
     }
 
-    /// Otherwise it is a list of applications that begins with their tiers.
+    /// Whether no tier occurs twice. Otherwise it is a list of applications that begins with their tiers.
     fn has_one_row_for_each_tier(&self) -> bool {
         let mut seen = HashSet::new();
         let is_named_tier = |text: &str| text.len() > 3 && tiers::by_name(without_note(text)).is_some();
@@ -110,8 +131,12 @@ impl TierTable {
     }
 }
 
-/// Looking for these first keeps a long list cheap.
-fn has_stem(text: &str) -> bool {
-    let text = text.to_ascii_lowercase();
-    TIER_LABELS.iter().chain(&TIER_STEMS).any(|stem| text.contains(stem))
+/// Whether some cells begin with a word for tiers, and none is a number. This quick test keeps a long list cheap.
+fn may_be_header(cells: &StringRecord, mut span: Range<usize>) -> bool {
+    let first = cell(cells, span.start);
+    span.len() > 1
+        && !has_digit(without_note(first))
+        && !span.any(|column| cell(cells, column).starts_with(char::is_numeric))
+        && stems(first).has(Stem::Tier)
+        && !tiers::is_tier(first)
 }

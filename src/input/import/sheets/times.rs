@@ -6,17 +6,15 @@
 //! `None` is an RPO of 0 s, but unreadable as an RTO.
 
 use super::phrases::{Phrase, frequency, has_capital_m, longest};
+use super::ranges::Range;
 use super::remarks::{note, without_note};
-use super::roles::{has_topic, stems};
 use super::values::{AMBIGUOUS, Cell, Doubt, Reading};
 use super::vocabulary::cells::{
-    ARTICLES, AT_LEAST, AT_MOST, OR_LESS, RANGE_MARKS, TIME_WORDS, TIMES, TimeInWords, TimeWord,
+    ARTICLES, AT_LEAST, AT_MOST, OR_LESS, RANGE_MARKS, TIME_WORDS, TIMES, TimeInWords, TimeWord, WORKING_PREFIXES,
 };
-use super::vocabulary::headers::Topic;
 use super::vocabulary::protections::{Term, terms};
-use super::vocabulary::stems::Stem;
 use crate::cells::durations::UnreadableDuration;
-use crate::cells::headings::{duration_format, words};
+use crate::cells::headings::words;
 use crate::cells::numbers::Number;
 use crate::tabular::has_digit;
 use hadr_core::seconds::DAY;
@@ -51,7 +49,7 @@ impl Cell<'_> {
     }
 
     pub fn interval(&mut self) -> Reading<Option<Span>> {
-        let is_clock = self.text.contains(':') && self.heading.to_lowercase().contains("schedule");
+        let is_clock = self.text.contains(':') && self.heading.notation().is_schedule;
         match self.time(Use::Interval) {
             Ok(Some(Span(0.0))) => Err("is no interval: write a time above zero, or `none`"),
             Ok(_) if is_clock || is_like_time_of_day(self.text) => {
@@ -111,7 +109,7 @@ impl Cell<'_> {
         shortest
     }
 
-    /// `text` is in lower case, and has no bound or remark.
+    /// Reads a time in words, or a range. `text` is in lower case, and has no bound or remark.
     fn phrase(&mut self, text: &str, used_as: Use) -> Reading<Option<Span>> {
         let exact = self.exact(text);
         let key = words(text).concat();
@@ -127,8 +125,7 @@ impl Cell<'_> {
             return Ok(Some(Span(DAY / 2.0)));
         } else if is_target && key == "none" {
             // No loss is a target that can be met, but no time to recover is more likely no target.
-            let is_downtime = stems(self.heading).has(Stem::Downtime);
-            if !(is_downtime || has_topic(self.heading, Topic::Loss) || has_topic(self.heading, Topic::Point)) {
+            if !self.heading.notation().none_is_zero {
                 return Err("may mean no target or no time: write `n/a` or `0`");
             }
             (Some(Span(0.0)), Doubt::Strictest)
@@ -138,12 +135,13 @@ impl Cell<'_> {
             (None, Doubt::NoFigure)
         } else if is_target && in_words == Some(TimeInWords::NoTarget) {
             (None, Doubt::NoTarget)
-        } else if let Some([low, high]) = self.range(text) {
-            if is_target && low.0 == 0.0 {
+        } else if let Some(range) = self.ends(text) {
+            if is_target && range.lower.0 == 0.0 {
                 // It says "at most".
-                return Ok(Some(high));
+                return Ok(Some(range.upper));
             }
-            if is_target { (Some(low), Doubt::LowerEnd) } else { (Some(high), Doubt::UpperEnd) }
+            self.range = Some(range);
+            if is_target { (Some(range.lower), Doubt::LowerEnd) } else { (Some(range.upper), Doubt::UpperEnd) }
         } else if let Some(unit) = self.one_unit(text) {
             return Ok(Some(unit));
         } else if is_target && let Some(least) = self.least(text) {
@@ -155,25 +153,26 @@ impl Cell<'_> {
         Ok(time)
     }
 
-    /// `4-8 h`, or `30 min to 2 h`.
-    fn range(&self, text: &str) -> Option<[Span; 2]> {
+    /// Reads a range such as `4-8 h` or `30 min to 2 h`.
+    fn ends(&self, text: &str) -> Option<Range> {
         let (low, high) = RANGE_MARKS.iter().find_map(|mark| text.split_once(mark))?;
         let (low, high) = (low.trim(), high.trim());
         let is_bare = Number::split(low).1.is_empty();
         let unit = if is_bare { Number::split(high).1 } else { "" };
         // `1-1h30` begins at 1 h.
         let unit = unit.split(|c: char| c.is_ascii_digit()).next().unwrap_or(unit);
-        let ends = [self.exact(format!("{low} {unit}").trim()).ok()?, self.exact(high).ok()?];
-        (!low.is_empty() && ends[0].0 <= ends[1].0).then_some(ends)
+        let lower = self.exact(format!("{low} {unit}").trim()).ok()?;
+        let upper = self.exact(high).ok()?;
+        (!low.is_empty() && lower.0 <= upper.0).then_some(Range { lower, upper })
     }
 
-    /// The `hour` of `every hour`, or the `a day` of `within a day`.
+    /// Reads the `hour` of `every hour`, or the `a day` of `within a day`.
     fn one_unit(&self, text: &str) -> Option<Span> {
         let unit = ARTICLES.iter().find_map(|word| text.strip_prefix(word)).unwrap_or(text);
         (TIME_WORDS.get(unit) == Some(TimeWord::Unit)).then(|| self.exact(&format!("1 {unit}")).ok())?
     }
 
-    /// The shortest time that `> 3 days`, `72+ h`, `2 business days`, `next day` or `minutes` can mean.
+    /// Returns the shortest time that `> 3 days`, `72+ h`, `2 business days`, `next day` or `minutes` can mean.
     fn least(&self, text: &str) -> Option<Span> {
         let text = AT_LEAST.iter().find_map(|word| text.strip_prefix(word)).unwrap_or(text);
         let mut words = Vec::new();
@@ -181,7 +180,8 @@ impl Cell<'_> {
             .split([' ', '+', '='])
             .filter(|word| !word.is_empty() && TIME_WORDS.get(word) != Some(TimeWord::Working))
         {
-            words.push(if word == "next" { "1" } else { word });
+            let unit = WORKING_PREFIXES.iter().find_map(|prefix| word.strip_prefix(prefix)).unwrap_or(word);
+            words.push(if word == "next" { "1" } else { unit });
         }
         if let [unit] = words[..]
             && TIME_WORDS.get(unit) == Some(TimeWord::Units)
@@ -189,12 +189,12 @@ impl Cell<'_> {
             words.insert(0, "1");
         }
         let text = words.join(" ");
-        self.exact(&text).ok().or_else(|| Some(self.range(&text)?[0])).filter(|least| least.0 > 0.0)
+        self.exact(&text).ok().or_else(|| Some(self.ends(&text)?.lower)).filter(|least| least.0 > 0.0)
     }
 
     fn exact(&self, text: &str) -> Reading<Span> {
         let mut settle = |number, _| self.settle(number).ok_or(UnreadableDuration::Separator);
-        match duration_format(self.heading).read(text, &mut settle) {
+        match self.heading.notation().durations.read(text, &mut settle) {
             Ok(duration) if duration.seconds.is_sign_positive() => Ok(Span((duration.seconds * 1e3).round() / 1e3)),
             Err(UnreadableDuration::NoUnit) if text == "0" => Ok(Span(0.0)),
             Err(UnreadableDuration::NoUnit) => {
@@ -209,7 +209,7 @@ impl Cell<'_> {
     }
 }
 
-/// `02h00` or `2h00`, as French schedules state the start of a backup.
+/// Whether a text is like `02h00` or `2h00`, as French schedules state the start of a backup.
 fn is_like_time_of_day(text: &str) -> bool {
     let Some((hours, minutes)) = text.split_once(['h', 'H']) else { return false };
     [hours, minutes].iter().all(|field| field.trim().parse::<u8>().is_ok())

@@ -1,4 +1,5 @@
-//! Finds the title of a list. Leaves out its section headings and footnotes, which look like applications with only a name.
+//! Finds the title of a list. Leaves out its section headings and footnotes, which look like applications with only a
+//! name.
 
 use super::dependencies;
 use super::names::key;
@@ -17,7 +18,8 @@ const LEFT_OUT: &str = "these rows have only a name, and nothing needs them, so 
 /// Each is compared with every such row. A list with more is refused.
 const MAX_UNKNOWN_NAMES: usize = 200;
 
-/// The line above the header, or else the name of the sheet. Those of one table among several are no title of the whole.
+/// The line above the header, or else the name of the sheet. Those of one table among several are no title of the
+/// whole.
 pub(super) fn of_list(sheets: &[Sheet]) -> Option<String> {
     let mut titles = BTreeSet::new();
     for sheet in sheets.iter().filter(|sheet| sheet.is_list() && !sheet.is_joined) {
@@ -30,7 +32,7 @@ pub(super) fn of_list(sheets: &[Sheet]) -> Option<String> {
 
 /// In a list without targets, a row with only a name is as good as any other.
 pub(super) fn leave_out(sheets: &mut [Sheet], warnings: &mut Warnings) {
-    let has_targets = sheets.iter().any(|sheet| sheet.columns.roles().any(Role::is_target));
+    let has_targets = sheets.iter().any(|sheet| sheet.columns.has_target());
     let mut described = HashSet::new();
     let mut listed = HashSet::new();
     for sheet in sheets.iter().filter(|sheet| sheet.is_list()) {

@@ -1,7 +1,7 @@
-//! Lists what is left over. Those columns and sheets are one question on each pass, whatever they seem to hold, since `Ja` and `Nee`
-//! resemble nothing.
+//! Lists what is left over. Those columns and sheets are one question on each pass, whatever they seem to hold, since
+//! `Ja` and `Nee` resemble nothing.
 
-use super::columns::{Choices, option_name};
+use super::choices::{Choices, option_name};
 use super::roles::Role;
 use super::sheet::{Row, Sheet, row_text};
 use crate::import::warnings::{UnreadSheet, Warnings, label};
@@ -62,7 +62,10 @@ impl Unread {
     pub fn of(sheets: &[Sheet], choices: &Choices, warnings: &Warnings) -> Self {
         let mut parts = Vec::new();
         for sheet in sheets {
-            for column in sheet.unread_columns().filter(|column| !choices.declines(&sheet.header, *column)) {
+            for column in sheet
+                .unread_columns()
+                .filter(|column| !choices.declines(&sheet.header, *column, &sheet.headings[*column]))
+            {
                 parts.push(Part {
                     kind: Kind::Column,
                     name: label(&sheet.column_name(column)),

@@ -1,12 +1,13 @@
 //! Reads one cell of a list of applications; `times` reads the durations. An error completes a sentence about the cell.
 
 use super::clauses::Method;
+use super::heading::Heading;
 use super::phrases::{Phrase, has_capital_m};
-use super::protections::{self, Clarity, Copies, Statement};
+use super::protections::{Clarity, Copies, Statement};
+use super::ranges::Range;
 use super::remarks::{note, without_note};
-use super::roles::has_topic;
 use super::tiers;
-use super::vocabulary::headers::{Topic, factor};
+use super::vocabulary::headers::factor;
 use crate::cells::headings::words;
 use crate::cells::numbers::{Evidence, Mark, Number};
 use crate::cells::units::size_unit;
@@ -32,6 +33,8 @@ pub(super) enum Doubt {
     Mark,
     Unknown,
     UnknownWords,
+    /// The unknown words are in a description of backups alone.
+    WordsOnBackups,
     NoCopy,
     BothTargets,
     LowerEnd,
@@ -49,7 +52,7 @@ impl Doubt {
             Self::Remark => "the remarks in these cells were not read",
             Self::Mark => "these cells have a question mark or the mark of a footnote, which was not read",
             Self::Unknown => "these values are not known, so the results may be too optimistic",
-            Self::UnknownWords => "these descriptions were understood only in part",
+            Self::UnknownWords | Self::WordsOnBackups => "these descriptions were understood only in part",
             Self::NoCopy => "these copies are planned, ended, broken or local, so they do not count",
             Self::BothTargets => "these cells have one time, which was taken for both targets",
             Self::LowerEnd => "these targets are ranges, and were read at their lower end",
@@ -68,7 +71,7 @@ impl Doubt {
             Self::Remark => Some("has a remark that is not read"),
             Self::Mark => Some("has a question mark or a footnote"),
             Self::Unknown => Some("is not known, and counts as empty"),
-            Self::UnknownWords => Some("is understood only in part"),
+            Self::UnknownWords | Self::WordsOnBackups => Some("is understood only in part"),
             Self::NoCopy => Some("names a copy that does not count"),
             Self::BothTargets => Some("is taken for both targets"),
             Self::Years => Some("is longer than a year, and may be a date"),
@@ -83,13 +86,19 @@ impl Doubt {
 
 pub(super) struct Cell<'c> {
     pub text: &'c str,
-    /// The name of its column, which may state a unit.
-    pub heading: &'c str,
+    /// The header of its column, which may state a unit.
+    pub heading: &'c Heading,
     pub is_comma_separated: bool,
     pub doubts: Vec<Doubt>,
+    /// The two ends of a time that has been read as a range.
+    pub range: Option<Range>,
 }
 
 impl<'c> Cell<'c> {
+    pub fn new(text: &'c str, heading: &'c Heading) -> Self {
+        Self { text, heading, is_comma_separated: false, doubts: Vec::new(), range: None }
+    }
+
     pub fn tier(&mut self) -> Reading<u32> {
         let text = without_note(self.text);
         // As in `Critical (1)`.
@@ -100,7 +109,7 @@ impl<'c> Cell<'c> {
             self.doubts.push(Doubt::Remark);
         }
         let mut number = tiers::by_number(text).or_else(in_remark);
-        if let Some(top) = tiers::top_score(self.heading) {
+        if let Some(top) = self.heading.notation().top_score {
             number = number.and_then(|score| top.saturating_add(1).checked_sub(score));
         }
         let tier = number.or_else(|| tiers::by_name(text));
@@ -108,12 +117,12 @@ impl<'c> Cell<'c> {
         tier.ok_or("is not a tier: write a whole number, the lowest for the most urgent")
     }
 
-    /// `1,200`, `~1200 users` or `1.2k`.
+    /// Reads a count such as `1,200`, `~1200 users` or `1.2k`.
     pub fn count(&mut self) -> Reading<u32> {
         const INVALID: &str = "is not a count: write a whole number, such as `800`";
         let text = self.value().trim_end_matches("users").trim_end();
         let digits = text.trim_end_matches(['k', 'K', 'M']);
-        let scale = factor(&text[digits.len()..]).max(factor(self.heading));
+        let scale = factor(&text[digits.len()..]).max(self.heading.notation().factor);
         let number = Number::read(digits.trim_end()).ok_or(INVALID)?;
         let number = match number.evidence {
             Evidence::Ambiguous(_) if scale == 1.0 => number.as_thousands(),
@@ -123,7 +132,7 @@ impl<'c> Cell<'c> {
         tiers::whole(Number { value, ..number }).ok_or(INVALID)
     }
 
-    /// `64 GB`, `64G` or `64Gi`. None for zero.
+    /// Reads a size such as `64 GB`, `64G` or `64Gi`. Returns `None` for zero.
     pub fn size(&mut self) -> Reading<Option<Size>> {
         const INVALID: &str = "is not a size: write it like `64 GB`";
         let text = self.value();
@@ -131,7 +140,7 @@ impl<'c> Cell<'c> {
         let number = Number::read(digits.trim_end()).filter(|number| number.value < 1e12).ok_or(INVALID)?;
         let (unit, bytes) = match &text[digits.len()..] {
             "" => size_unit(self.text)
-                .or_else(|| size_unit(self.heading))
+                .or(self.heading.notation().size_unit)
                 .ok_or("has no unit: write it like `64 GB`, or add `(GB)` to the header")?,
             unit => size_unit(unit).or_else(|| size_unit(&format!("{}b", unit.to_lowercase()))).ok_or(INVALID)?,
         };
@@ -140,19 +149,19 @@ impl<'c> Cell<'c> {
     }
 
     pub fn protection(&mut self) -> Reading<Copies> {
-        let subject = protections::subject(self.heading);
+        let subject = self.heading.notation().method;
         self.description(subject).ok_or("is not a known protection: write `replication`, `backup` or `none`")
     }
 
-    /// The frequency of backups: a time, or a description such as `Daily full + logs every 15 min`.
+    /// Reads the frequency of backups: a time, or a description such as `Daily full + logs every 15 min`.
     pub fn schedule(&mut self) -> Reading<Copies> {
         self.interval_or_description(Method::Backups)
     }
 
-    /// The frequency of log backups, or whether there are any.
+    /// Reads the frequency of log backups, or whether there are any.
     pub fn logs(&mut self) -> Reading<Copies> {
         // The `7 days` of a point-in-time recovery are how far back it reaches.
-        let may_be_retention = has_topic(self.heading, Topic::Point);
+        let may_be_retention = self.heading.notation().may_be_retention;
         let described = if may_be_retention { self.description(Some(Method::Logs)) } else { None };
         described.map_or_else(|| self.interval_or_description(Method::Logs), Ok)
     }
@@ -187,13 +196,14 @@ impl<'c> Cell<'c> {
         let (copies, clarity) = Copies::read(self.text, subject)?;
         self.doubts.extend(match clarity {
             Clarity::Whole => None,
+            Clarity::OnlyBackups => Some(Doubt::WordsOnBackups),
             Clarity::Partial => Some(Doubt::UnknownWords),
             Clarity::Void => Some(Doubt::NoCopy),
         });
         Some(copies)
     }
 
-    /// Where commas separate the cells, they are no decimal mark.
+    /// Returns a number unless its separator is ambiguous. Where commas separate the cells, they are no decimal mark.
     pub fn settle(&self, number: Number) -> Option<Number> {
         match number.evidence {
             Evidence::Ambiguous(Mark::Comma) if self.is_comma_separated => Some(number.as_thousands()),
@@ -202,7 +212,7 @@ impl<'c> Cell<'c> {
         }
     }
 
-    /// The text of an amount, without a remark or a sign for "about".
+    /// Returns the text of an amount, without a remark or a sign for "about".
     fn value(&mut self) -> &'c str {
         let text = without_note(self.text).trim_end_matches('+');
         let is_unit = words(note(self.text)).len() == 1 && size_unit(note(self.text)).is_some();

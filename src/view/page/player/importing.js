@@ -110,17 +110,13 @@ export class ImportScreen {
   }
 
   /** @param {Imported} imported */
-  show({ survey, error, remedy, scenario = "", notes = [], warnings = [] }) {
+  show({ survey, error, scenario = "", notes = [], warnings = [] }) {
     const focused = document.activeElement?.ariaLabel;
     this.scenario = scenario;
     this.accept.disabled = error !== undefined;
     setText(this.headline, error ? "This cannot be imported yet" : "Check what hadr understood");
     this.account.replaceChildren(error ? problemBox(error) : "");
     if (error) this.account.append(element("p", "", this.host.advice));
-    if (remedy) {
-      const accept = button("action", () => this.choose(remedy), "Use the likeliest sheets and columns");
-      this.account.append(element("h3", "", "Or go on with this file"), element("div", "actions", accept));
-    }
     if (this.staleness) this.account.append(element("p", "caveat", this.staleness));
     this.account.append(readingQuestion(survey, this.change), unreadQuestion(survey, this.change));
     const caveats = warnings.map((text) => element("p", "caveat", text));

@@ -284,7 +284,6 @@
  * @typedef {object} Imported
  * @property {Survey} survey
  * @property {string} [error] In place of the scenario.
- * @property {Partial<Choices> | null} [remedy] Choices that get past the error.
  * @property {Choices | null} [still_valid] The choices without those that name what the list no longer has.
  * @property {string} [scenario]
  * @property {string[]} [notes]

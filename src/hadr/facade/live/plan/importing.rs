@@ -31,9 +31,8 @@ impl Choices {
         let mut answer = match self.import(files) {
             Ok(done) => json!({"scenario": done.scenario, "notes": done.notes, "warnings": done.warnings}),
             Err(refused) => {
-                let Refused { error, remedy, still_valid } = *refused;
-                let remedy = remedy.map(|options| json!({"sheets": options.sheets, "columns": options.columns}));
-                json!({"error": error.to_string(), "remedy": remedy, "still_valid": still_valid.map(Self::from)})
+                let Refused { error, still_valid } = *refused;
+                json!({"error": error.to_string(), "still_valid": still_valid.map(Self::from)})
             }
         };
         answer["survey"] = survey(files, &self.options());

@@ -29,7 +29,8 @@ pub(in crate::import::sheets) static BLANKS: Vocabulary<Blank> = Vocabulary::new
     (Blank::No, "no, n, false, not replicated, nein, non"),
     (
         Blank::Unknown,
-        "?, ??, ???, tbd, tbc, tba, todo, unknown, #n/a, unbekannt, keine angabe, k. a., k.a., inconnu, desconocido, n.d.",
+        "?, ??, ???, tbd, tbc, tba, todo, unknown, #n/a, unbekannt, keine angabe, k. a., k.a., inconnu, desconocido, \
+        n.d.",
     ),
 ]);
 
@@ -62,31 +63,39 @@ pub(in crate::import::sheets) static TIMES: Vocabulary<TimeInWords> = Vocabulary
 pub(in crate::import::sheets) enum TestResult {
     /// It contradicts no verdict.
     Harmless,
+    /// It is harmless too, but only a header can say that it answers for a test.
+    Yes,
     Failed,
 }
 
 pub(in crate::import::sheets) static TEST_RESULTS: Vocabulary<TestResult> = Vocabulary::new(&[
     (
         TestResult::Harmless,
-        "pass, passed, ok, success, successful, met, yes, not tested, never tested, untested, bestanden, erfolgreich, \
-        réussi, superado, superato, positivo",
+        "pass, passed, ok, success, successful, met, not tested, never tested, untested, bestanden, erfolgreich, \
+        réussi, réussie, succès, superado, exitoso, exitosa, superato, riuscito, positivo, erfüllt, conforme, cumple",
     ),
+    (TestResult::Yes, "yes, ja, oui, sí, sì, si"),
     (
         TestResult::Failed,
         "fail, failed, failure, unsuccessful, aborted, abandoned, not passed, not met, ko, nicht bestanden, \
-        fehlgeschlagen, échec, échoué, fallido, fallito, non superato, no superado, negativo",
+        fehlgeschlagen, échec, échoué, fallido, fallito, non superato, no superado, negativo, missed, fallida, \
+        nicht erfüllt, nicht erfolgreich, not successful, not ok, non conforme, non réussi, no cumple",
     ),
 ]);
+
+pub(in crate::import::sheets) const PASS_MARKS: [char; 3] = ['✅', '✔', '✓'];
+pub(in crate::import::sheets) const FAIL_MARKS: [char; 3] = ['❌', '✘', '✗'];
 
 /// In seconds.
 pub(in crate::import::sheets) static FREQUENCIES: Vocabulary<f64> = Vocabulary::new(&[
     (HOUR, "hourly, stündlich, horaire, horaria, oraria, orario"),
     (
         DAY,
-        "daily, nightly, täglich, tägliche, nächtlich, quotidien, quotidienne, diaria, diario, nocturna, giornaliera, \
-        giornaliero, notturno",
+        "daily, nightly, täglich, tägliche, nächtlich, quotidien, quotidienne, diaria, diario, diarias, diarios, \
+        tägliches, quotidiens, quotidiennes, journalier, journalière, diariamente, nocturno, notturna, nocturna, \
+        giornaliera, giornaliero, notturno",
     ),
-    (WEEK, "weekly, wöchentlich, wöchentliche, hebdomadaire, semanal, settimanale"),
+    (WEEK, "weekly, wöchentlich, wöchentliche, hebdomadaire, hebdomadaires, semanal, semanales, settimanale"),
     (2.0 * WEEK, "fortnightly, biweekly"),
     (31.0 * DAY, "monthly, monatlich, monatliche, mensuel, mensuelle, mensual, mensile"),
     (92.0 * DAY, "quarterly"),
@@ -102,7 +111,11 @@ pub(in crate::import::sheets) static COUNTS: Vocabulary<u16> = Vocabulary::new(&
 
 /// Monday is 0. A range of days can also be written with their names.
 pub(in crate::import::sheets) static DAYS: Vocabulary<&[usize]> = Vocabulary::new(&[
-    (&[0, 1, 2, 3, 4], "weekday, weekdays, weeknight, weeknights, workday, workdays, m f, mo fr"),
+    (
+        &[0, 1, 2, 3, 4],
+        "weekday, weekdays, weeknight, weeknights, workday, workdays, m f, mo fr, werktags, werktäglich, \
+        arbeitstäglich",
+    ),
     (&[5, 6], "weekend, weekends"),
     (&[0], "mon, monday, mondays"),
     (&[1], "tue, tues, tuesday, tuesdays"),
@@ -119,14 +132,19 @@ pub(in crate::import::sheets) static TIERS: Vocabulary<u32> = Vocabulary::new(&[
     (
         1,
         "gold, critical, businesscritical, veryhigh, highest, vital, i, a, kritisch, sehrhoch, critique, \
-        crítica, critica, vitale",
+        crítica, critica, vitale, crítico, critico, critiques, muyalta, muyalto, trèshaute, trèsélevé, trèsélevée",
     ),
-    (2, "silver, high, essential, ii, b, hoch, haute, alta"),
+    (2, "silver, high, essential, ii, b, hoch, haute, haut, élevé, élevée, alta, alto"),
     (
         3,
-        "bronze, medium, med, moderate, normal, standard, important, necessary, iii, c, mittel, moyenne, media, importante",
+        "bronze, medium, med, moderate, normal, standard, important, necessary, iii, c, mittel, moyenne, moyen, \
+        media, medio, importante, importantes",
     ),
-    (4, "low, noncritical, notcritical, nonessential, minor, iv, d, niedrig, basse, baja, bassa"),
+    (
+        4,
+        "low, noncritical, notcritical, nonessential, minor, iv, d, niedrig, gering, basse, bas, faible, baja, bajo, \
+        bassa, basso",
+    ),
     (5, "verylow, lowest, deferrable, deferred, besteffort, v, e, differibile"),
 ]);
 
@@ -145,8 +163,8 @@ pub(in crate::import::sheets) const ARTICLES: [&str; 4] = ["a ", "an ", "one ", 
 pub(in crate::import::sheets) const TIER_LABELS: [&str; 4] = ["tier", "priority", "phase", "wave"];
 /// In a cell, these may too.
 pub(in crate::import::sheets) const CLASS_LABELS: [&str; 3] = ["class", "level", "category"];
-/// The header of a tier has a label, or one of these.
-pub(in crate::import::sheets) const TIER_STEMS: [&str; 2] = ["critical", "importance"];
+/// These begin a unit of working time, as in `Arbeitstag`.
+pub(in crate::import::sheets) const WORKING_PREFIXES: [&str; 2] = ["arbeits", "werk"];
 
 #[derive(Clone, Copy, PartialEq)]
 pub(in crate::import::sheets) enum TimeWord {
@@ -157,6 +175,8 @@ pub(in crate::import::sheets) enum TimeWord {
     Night,
     Link,
     Working,
+    /// It stands before or after a time of day.
+    Clock,
     Unit,
     Units,
 }
@@ -168,7 +188,11 @@ pub(in crate::import::sheets) static TIME_WORDS: Vocabulary<TimeWord> = Vocabula
     (TimeWord::Per, "a, an, per, pro, am, par, al, por"),
     (TimeWord::Night, "night, nacht, nuit, nuits, noche, notte"),
     (TimeWord::Link, "on, to"),
-    (TimeWord::Working, "business, working"),
+    (
+        TimeWord::Working,
+        "business, working, ouvré, ouvrés, ouvrable, ouvrables, hábil, hábiles, lavorativo, lavorativi",
+    ),
+    (TimeWord::Clock, "at, um, à, las, uhr, utc, gmt, cet, est"),
     (TimeWord::Unit, "minute, hour, day, week"),
     (TimeWord::Units, "seconds, minutes, hours, days, weeks"),
 ]);

@@ -113,9 +113,9 @@ pub(in crate::import::sheets) static HEADERS: Vocabulary<Role> = Vocabulary::new
     (
         Role::Rpo,
         "requiredrpo, targetrpo, rpotarget, sollrpo, rposoll, zielrpo, rpoziel, rpocible, objectifrpo, rpoobjectif, \
-        rpoobjetivo, rporequerido, rpoobiettivo, rporichiesto, \
-        rpo, recoverypointobjective, recoverypointrpo, recoverypointobjectiverpo, rporecoverypointobjective, \
-        acceptabledataloss, maxdatenverlust, maximalerdatenverlust, maximalzulässigerdatenverlust, zulässigerdatenverlust",
+        rpoobjetivo, rporequerido, rpoobiettivo, rporichiesto, rpo, recoverypointobjective, recoverypointrpo, \
+        recoverypointobjectiverpo, rporecoverypointobjective, acceptabledataloss, maxdatenverlust, \
+        maximalerdatenverlust, maximalzulässigerdatenverlust, zulässigerdatenverlust",
     ),
     (
         Role::Recovery,
@@ -184,7 +184,8 @@ pub(in crate::import::sheets) static HEADERS: Vocabulary<Role> = Vocabulary::new
 /// These headers of tiers state the order within a tier if the list has another column of tiers.
 pub(in crate::import::sheets) static ORDERS: Vocabulary<()> = Vocabulary::new(&[(
     (),
-    "recoveryorder, restoreorder, recoverysequence, recoverypriority, restorepriority, restorationpriority, recoverywave",
+    "recoveryorder, restoreorder, recoverysequence, recoverypriority, restorepriority, restorationpriority, \
+    recoverywave",
 )]);
 
 /// These are headers of data sizes only with a unit, as in `Storage (GB)`.
@@ -269,6 +270,16 @@ impl Role {
     /// Whether it says which copies an application has.
     pub fn is_of_copies(self) -> bool {
         matches!(self.base(), Self::Protection | Self::Lag | Self::BackupInterval | Self::LogInterval)
+    }
+
+    /// Whether only a table of calls has it.
+    pub fn is_of_calls(self) -> bool {
+        matches!(self, Self::Caller | Self::Callee | Self::Relation)
+    }
+
+    /// Whether it describes an application itself, and so makes a table a list.
+    pub fn is_detail(self) -> bool {
+        self != Self::Name && !self.is_dependency() && !self.is_of_calls()
     }
 
     pub fn is_target(self) -> bool {

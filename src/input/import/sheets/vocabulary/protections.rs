@@ -69,6 +69,8 @@ pub(in crate::import::sheets) enum Term {
     Storage,
     Test,
     Bound,
+    /// It says that there are more copies than one in a period.
+    Repeated,
     All,
     Only,
     Or,
@@ -90,7 +92,8 @@ static TERMS: Vocabulary<Term> = Vocabulary::new(&[
     ),
     (
         Replication,
-        "replication, mirroring, system replication, replikation, spiegelung, réplication, réplica, replicación",
+        "replication, mirroring, system replication, replikation, spiegelung, réplication, réplica, replicación, \
+        replicazione",
     ),
     (Replicated, "replicated, replicating, mirrored"),
     (ActiveActive, "active active, aktiv aktiv"),
@@ -105,10 +108,13 @@ static TERMS: Vocabulary<Term> = Vocabulary::new(&[
     (
         Backup,
         "backup, backups, back up, backed up, restore, restored, dump, dumps, sicherung, datensicherung, \
-        sauvegarde, copia de seguridad",
+        sauvegarde, sauvegardes, restauration, copia de seguridad, copias de seguridad",
     ),
-    (Full, "full"),
-    (Increment, "incremental, incrementals, differential, differentials, diff"),
+    (Full, "full, vollsicherung, complète, completa, completo"),
+    (
+        Increment,
+        "incremental, incrementals, differential, differentials, diff, inkrementell, incrémentale, incrementale",
+    ),
     (Snapshot, "snapshot, snapshots, tape, tapes, bandsicherung"),
     (Log, "log, logs"),
     (TransactionLog, "wal, tlog, tlogs, t log, binlog, binlogs, oplog"),
@@ -165,6 +171,7 @@ static TERMS: Vocabulary<Term> = Vocabulary::new(&[
     (Storage, "san, storage"),
     (Test, "test, tests, tested, measured"),
     (Bound, "max, maximum"),
+    (Repeated, "several, multiple, many, times, intra, throughout, during, mehrmals, mehrfach, plusieurs, varias, più"),
     (All, "both, all"),
     (Only, "only"),
     (Or, "or"),
@@ -173,7 +180,7 @@ static TERMS: Vocabulary<Term> = Vocabulary::new(&[
     (
         Neutral,
         "a, the, to, multi, region, regional, site, database, db, base, promoted, vm, veeam, commvault, rubrik, \
-        cohesity, vmware, vsphere, exchange, sql, sql server, oracle, sap, hana, netapp, de, tous, toutes",
+        cohesity, vmware, vsphere, exchange, sql, sql server, oracle, sap, hana, netapp, de, des, tous, toutes",
     ),
     // These are no copy that is kept current, or say nothing about one, although their parts would.
     (Unknown, "cold standby, manual sync, scaled down, not yet tested"),

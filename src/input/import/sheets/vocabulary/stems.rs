@@ -35,6 +35,8 @@ pub(in crate::import::sheets) enum Stem {
     /// It may be a backup or a replica.
     Duplicate,
     Replica,
+    /// It is a copy that may stay beside its data.
+    Snapshot,
     Log,
     Frequency,
     Lag,
@@ -61,33 +63,33 @@ pub(in crate::import::sheets) enum Stem {
     Filler,
 }
 
-/// Without accents. One that ends with `-` also matches the beginning of a word.
+/// The stems have no accents. One that ends with `-` also matches the beginning of a word.
 static STEMS: Vocabulary<Stem> = Vocabulary::new(&[
     (
         Subject,
         "app, apps, applica-, applikation-, aplicaci-, anwendung-, system-, sistem-, service, services, servicio-, \
         servizi-, dienst, workload-, component-, komponent-, composant-, asset-, function-, process-, proces-, \
-        prozess-, activit-, resource-, database-, datastore-, store, item, ci, software, logiciel-, name, nom, \
-        nombre, nome, bezeichnung",
+        prozess-, activit-, resource-, ressource-, recurso-, database-, datastore-, store, item, ci, software, \
+        logiciel-, name, nom, nombre, nome, bezeichnung",
     ),
     (
         Adjective,
         "it, business, critical, key, core, main, primary, technical, information, technology, infrastructure, \
-        configuration, data, or, du, del, della",
+        configuration, data, mission, metier, critico, critique, kritische, kritischer, negocio, or, du, del, della",
     ),
     (Id, "id, ref, code, identif-, kennung"),
     (
         Tier,
         "tier-, priorit-, priorid-, criticalit-, criticit-, criticid-, kritikal-, categor-, kategorie-, class-, \
-        clase, clasific-, klasse, importan-, level, nivel, niveau, livello, stufe, phase, wave",
+        clase, clasific-, klasse, importan-, level, nivel, niveau, livello, stufe, phase, wave, schutzbedarf",
     ),
     (Order, "order, sequence, seq, rank, reihenfolge, ordre, orden, ordine"),
-    (Rto, "rto, rtos"),
-    (Rpo, "rpo, rpos, pdma"),
+    (Rto, "rto, rtos, waz"),
+    (Rpo, "rpo, rpos, pdma, mtdl"),
     (Mtd, "mtd, mtpd, mtpod, mao, mto, mta, dima, dmia"),
     (
         Recovery,
-        "recover-, restor-, rebuild-, resum-, wiederherstell-, wiederanlauf-, reprise, retabliss-, restaur-, \
+        "recover-, restor-, rebuild-, resum-, wiederherstell-, wiederanlauf-, reprise, remise, retabliss-, restaur-, \
         recuper-, restablec-, ripristin-",
     ),
     (Failover, "failover, switchover, umschalt-, bascul-, conmutacion"),
@@ -98,33 +100,42 @@ static STEMS: Vocabulary<Stem> = Vocabulary::new(&[
     ),
     (Loss, "loss, lost, verlust, perte, perdida, perdita"),
     (Point, "point, punkt, punto"),
-    (Time, "time, times, duration, effort, took, zeit, dauer, temps, duree, delai, tiempo, duracion, tempo, durata"),
+    (
+        Time,
+        "time, times, duration, effort, took, zeit, dauer, temps, duree, delai, tiempo, plazo, duracion, tempo, durata",
+    ),
     (
         Target,
         "target-, objective-, goal-, requir-, desired, agreed, approved, committed, proposed, planned, acceptable, \
-        toler-, tollera-, allow-, max, maxim-, massim-, sla, soll, ziel-, gefordert-, zulassig-, cible, objectif-, \
-        admis-, objetivo-, requerid-, obiettiv-, richiest-",
+        toler-, toleranz, tollera-, allow-, max, maxim-, massim-, sla, soll, ziel-, gefordert-, zulassig-, cible, \
+        objectif-, admis-, objetivo-, requerid-, obiettiv-, richiest-",
     ),
     (
         Estimate,
-        "est, estim-, expected, current-, achievable, capability, existing, today, typical, geschatzt-, prevu, \
-        prevue, previst-, stimat-",
+        "est, estim-, expected, current-, achievable, capability, existing, realistic, today, typical, geschatzt-, \
+        prevu, prevue, previst-, stimat-",
     ),
     (
         Test,
         "test-, actual-, achieved, attained, measured, observed, drill-, exercise-, rta, ist, gemessen-, ubung-, \
-        mesure-, reel, reelle, essai-, exercice-, medid-, real, prueba-, simulacro-, misurat-, effettiv-, prova",
+        mesure-, reel, reelle, essai-, exercice-, medid-, real, prueba-, simulacro-, misurat-, effettiv-, prova, \
+        demonstrated, erreicht-, tatsachlich-, constate-, obtenu-, alcanzad-, obtenid-, lograd-, raggiunt-",
     ),
     (Date, "date, last, when, datum, letzt-, dernier-, fecha, ultim-"),
-    (Outcome, "result-, outcome, ergebnis, risultat-, esito"),
+    (
+        Outcome,
+        "result-, outcome, pass, passed, met, ergebnis, bestanden, erfullt, atteint, conforme, cumple, risultat-, \
+        esito",
+    ),
     (
         Method,
         "method-, strateg-, solution-, approach, protect-, resilien-, mechanism-, pattern, konzept, verfahren, \
         losung, absicherung, estrategia-, metod-, solucion-, protecci-, soluzion-, protezion-",
     ),
-    (Backup, "backup-, tape, tapes, sicherung-, sauvegard-, respaldo-, cinta, cintas, nastro"),
+    (Backup, "backup-, tape, tapes, sicherung-, sauvegard-, respaldo-, cinta, cintas, nastro, salvatagg-"),
     (Duplicate, "copy, copies, copied, kopie, copie, copia, copias"),
     (Replica, "replica-, replika-, replique-, mirror-, spiegel-, georedundan-, geo"),
+    (Snapshot, "snapshot-, dump-, export-, sync, synchronis-, synchroniz-"),
     (Log, "log, logs, tlog, wal, binlog, journal"),
     (
         Frequency,
@@ -135,7 +146,10 @@ static STEMS: Vocabulary<Stem> = Vocabulary::new(&[
     (Active, "active, aktiv, actif, activo, attivo"),
     (Passive, "passive, passiv, passif, pasivo, passivo"),
     (Denial, "no, not, without, kein, keine, ohne, sans, pas, aucune, sin, senza, nessun, nessuna"),
-    (Depends, "depend-, needs, requires, relies, prerequisite-, predecessor-, upstream, after, abhang-, dipend-"),
+    (
+        Depends,
+        "depend-, needs, requires, relies, prerequis-, voraussetzung-, predecessor-, upstream, after, abhang-, dipend-",
+    ),
     (Callers, "dependents, consumers, callers, supports"),
     (Used, "used, needed, called, consumed"),
     (By, "by"),
@@ -158,19 +172,21 @@ static STEMS: Vocabulary<Stem> = Vocabulary::new(&[
         Remark,
         "comment-, note, notes, remark-, descri-, finding-, verdict, cost-, per, retention, retained, window, \
         review-, next, downstream, bemerkung-, beschreibung-, aufbewahrung-, remarque-, observaci-, comentario-, \
-        notas, retencion, osservazion-",
+        notas, retencion, osservazion-, updated, modified, created",
     ),
     (
         Retired,
         "retired, decommission-, obsolet-, archive, archived, removed, former, stillgelegt-, abgeschaltet-, \
         ausgemustert-, retires, retirees, retirad-, bajas, dismess-",
     ),
-    (Filler, "from, and, the, redundant, redundancy, aus, vom, von, de, depuis, desde, seguridad, da, di"),
+    (Filler, "from, and, the, redundant, redundancy, aus, vom, von, de, des, depuis, desde, seguridad, da, di"),
 ]);
 
-/// The roles that are no recovery time and no data loss, each with the stems that its header needs. The earlier is the
-/// likelier.
-pub(in crate::import::sheets) const BEFORE_TIMES: &[(Role, &[Stem])] = &[
+/// A role, and the stems that its header needs.
+pub(in crate::import::sheets) type Rule = (Role, &'static [Stem]);
+
+/// The roles that are likelier than a recovery time or a data loss, the likeliest first.
+pub(in crate::import::sheets) const BEFORE_TIMES: &[Rule] = &[
     (Role::TestResult, &[Outcome]),
     (Role::NeededBy, &[Callers]),
     (Role::NeededBy, &[Used, By]),
@@ -179,6 +195,7 @@ pub(in crate::import::sheets) const BEFORE_TIMES: &[(Role, &[Stem])] = &[
     (Role::Team, &[Team]),
     (Role::Owner, &[Owner]),
     (Role::BackupSite, &[Backup, Site]),
+    (Role::BackupSite, &[Size, Site]),
     (Role::BackupSite, &[Offsite]),
     (Role::BackupSite, &[Backup, Target]),
     (Role::RecoverySite, &[Secondary, Site]),
@@ -194,6 +211,7 @@ pub(in crate::import::sheets) const BEFORE_TIMES: &[(Role, &[Stem])] = &[
     (Role::Lag, &[Replica, Frequency]),
     (Role::BackupInterval, &[Backup, Frequency]),
     (Role::CopyInterval, &[Duplicate, Frequency]),
+    (Role::CopyInterval, &[Snapshot, Frequency]),
     (Role::Memory, &[Memory]),
     (Role::DataSize, &[Size]),
     (Role::Users, &[Users]),
@@ -203,7 +221,7 @@ pub(in crate::import::sheets) const BEFORE_TIMES: &[(Role, &[Stem])] = &[
 ];
 
 /// The roles that are less likely than a time.
-pub(in crate::import::sheets) const AFTER_TIMES: &[(Role, &[Stem])] = &[
+pub(in crate::import::sheets) const AFTER_TIMES: &[Rule] = &[
     (Role::TestDate, &[Test, Date]),
     (Role::TestResult, &[Test]),
     (Role::Protection, &[Backup]),
@@ -222,7 +240,7 @@ pub(in crate::import::sheets) struct Stems {
 }
 
 impl Stems {
-    /// The words are in lower case. A compound such as `Datenverlust` has a stem at its beginning, its end, or both.
+    /// Finds the stems of words in lower case. A compound such as `Datenverlust` may have one at each end.
     pub fn of(words: &[String]) -> Self {
         /// The fewest letters of a stem within a word.
         const SHORTEST: usize = 4;
@@ -255,6 +273,11 @@ impl Stems {
 
     /// Whether each word has a stem, and each stem is among these.
     pub fn are_among(&self, stems: &[Stem]) -> bool {
-        self.unknown == 0 && self.found.iter().all(|stem| stems.contains(stem))
+        self.unknown == 0 && self.has_only(stems)
+    }
+
+    /// Whether each stem is among these. There may also be words without a stem.
+    pub fn has_only(&self, stems: &[Stem]) -> bool {
+        self.found.iter().all(|stem| stems.contains(stem))
     }
 }
