@@ -37,6 +37,7 @@ mod figures;
 mod first_page;
 #[cfg(feature = "charts")]
 mod flagship;
+mod grid;
 #[cfg(feature = "charts")]
 mod headline;
 #[cfg(feature = "charts")]
@@ -52,6 +53,7 @@ mod moment;
 mod offered_load;
 #[cfg(feature = "charts")]
 mod one_answer;
+mod open_questions;
 #[cfg(feature = "charts")]
 mod opening;
 #[cfg(feature = "charts")]
