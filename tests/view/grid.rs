@@ -65,5 +65,5 @@ fn without_objectives_the_grid_has_the_figures_that_differ() {
     let text = POOL.replace("objectives: {room: {utilization: 90%}, back: {rto: 5 min}}", "");
     let summary = view::answer(&study_mean_times(&model(&text)), false);
     assert_says(grid(&summary), &["peak utilization 125% 63%"]);
-    assert_omits(grid(&summary), &["verdict", "limit", "longest outage"]);
+    assert_omits(grid(&summary), &["verdict", "limit", "longest recovery"]);
 }

@@ -2,9 +2,9 @@
 //!
 //! The baseline is the scenario as it is written. The [`Scorecard`] of a design has its verdicts and main figures.
 
-use super::grid;
+use super::grid::Grid;
 use super::recommendation::caveats;
-use super::scorecards::{self, TableLimits};
+use super::scorecards;
 use super::titled::TitledDesign;
 use crate::format::block::REST;
 use crate::format::table::{Cell, Ink, Table};
@@ -12,7 +12,7 @@ use crate::format::terms;
 use crate::objective::open_questions::{AskedQuestion, QuestionedObjective};
 use hadr_core::phrase::some_of;
 use hadr_results::report::standing::LeftOut;
-use hadr_results::{Comparison, Held, Report, Scorecard};
+use hadr_results::{Comparison, Report, Scorecard};
 
 /// The number of variants that are always shown. A further variant is shown only if it does not pass, overloads a
 /// pool, or leaves out a failure.
@@ -23,7 +23,7 @@ const GRID_DESIGNS: usize = 8;
 const NAMED: usize = 2;
 
 /// Returns the table of variants for a screen of this width, or `None` unless the first design is the scenario as it is
-/// written. If the grid does not fit, each design gets a row instead, as in a sweep.
+/// written.
 pub(crate) fn table(report: &Report, comparison: &Comparison, width: usize) -> Option<Table> {
     if !terms::is_baseline(&comparison.designs.first()?.title) {
         return None;
@@ -38,20 +38,7 @@ pub(crate) fn table(report: &Report, comparison: &Comparison, width: usize) -> O
             designs.push(design);
         }
     }
-    let hidden = cards.len() - designs.len();
-    let mut table = grid::table(report, &designs, comparison.matters);
-    if table.fits(width) {
-        table.more(hidden, REST);
-        add_overloads(&mut table, report, &designs[1..]);
-    } else {
-        table = scorecards::table(report, "DESIGNS", &designs, Some(comparison.matters), TableLimits { hidden, width });
-        // That table names only the overloads of the designs that miss no objective.
-        let mut failing = designs[1..].to_vec();
-        failing.retain(|design| design.scorecard.verdict() == Some(Held::Missed));
-        add_overloads(&mut table, report, &failing);
-    }
-    add_notes(&mut table, report, comparison, &designs);
-    Some(table)
+    Some(annotated_grid(report, comparison, &designs, width))
 }
 
 /// Returns the grid of a document, or `None` unless the report compares a few named designs.
@@ -61,11 +48,7 @@ pub(crate) fn whole_grid(report: &Report) -> Option<Table> {
         return None;
     }
     let cards = comparison.scorecards();
-    let designs = titled(comparison, &cards);
-    let mut table = grid::table(report, &designs, comparison.matters);
-    add_overloads(&mut table, report, &designs[1..]);
-    add_notes(&mut table, report, comparison, &designs);
-    Some(table)
+    Some(annotated_grid(report, comparison, &titled(comparison, &cards), usize::MAX))
 }
 
 /// Pairs the designs of a comparison with their `cards`.
@@ -74,26 +57,36 @@ fn titled<'a>(comparison: &'a Comparison, cards: &'a [Scorecard]) -> Vec<TitledD
     designs.map(|(design, scorecard)| TitledDesign { title: &design.title, scorecard }).collect()
 }
 
-fn add_overloads(table: &mut Table, report: &Report, variants: &[TitledDesign]) {
-    for TitledDesign { title, scorecard } in variants {
-        if let Some(overload) = scorecards::overload(scorecard) {
-            table.row(vec![Cell::new(format!("  “{title}” {}.", report.titled(&overload)), Ink::Doubtful)]);
-        }
-    }
-}
-
-/// Adds what the figures do not show: the failures that a variant omits, the applications whose verdicts it changes,
-/// and the caveats of the whole comparison.
-fn add_notes(table: &mut Table, report: &Report, comparison: &Comparison, designs: &[TitledDesign]) {
+/// Returns the grid of some of the designs, followed by what its figures do not show: the overloads of the variants,
+/// the failures that they omit, the applications whose verdicts they change, and the caveats of the comparison.
+fn annotated_grid(report: &Report, comparison: &Comparison, designs: &[TitledDesign], width: usize) -> Table {
+    let grid = Grid::new(report, designs, comparison.matters);
+    let mut table = if grid.is_empty() { main_changes(report, comparison, &designs[1..]) } else { grid.table(width) };
+    table.more(comparison.designs.len() - designs.len(), REST);
     for TitledDesign { title, scorecard } in &designs[1..] {
-        let changes = application_changes(designs[0].scorecard, scorecard);
-        for clause in omitted(scorecard).into_iter().chain(changes) {
-            table.row(vec![format!("  “{title}” {}.", report.titled(&clause)).into()]);
+        let sentence = |clause: String| format!("  “{}” {}.", terms::design(title), report.titled(&clause));
+        if let Some(overload) = scorecards::overload(scorecard) {
+            table.row(vec![Cell::new(sentence(overload), Ink::Doubtful)]);
+        }
+        for clause in omitted(scorecard).into_iter().chain(application_changes(designs[0].scorecard, scorecard)) {
+            table.row(vec![sentence(clause).into()]);
         }
     }
     for caveat in caveats(comparison) {
         table.note(&caveat);
     }
+    table
+}
+
+/// Says what each variant changes most, if no figure of a whole design differs. That of one user group still can.
+fn main_changes(report: &Report, comparison: &Comparison, variants: &[TitledDesign]) -> Table {
+    let mut table = Table::text(&["DESIGNS", "against the baseline"]);
+    for design in comparison.designs.iter().filter(|design| variants.iter().any(|shown| shown.title == design.title)) {
+        let change = comparison.changes.iter().find(|change| change.design == design.title);
+        let text = change.map_or_else(|| design.says.clone(), |change| change.statement(comparison.is_weighted()));
+        table.row(vec![format!("  {}", design.title).into(), report.titled(&text).into()]);
+    }
+    table
 }
 
 /// Names a failure that a design omits, which a PASS would otherwise hide: `leaves out the failure site north`.

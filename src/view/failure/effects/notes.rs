@@ -3,7 +3,7 @@
 
 use super::row::EffectRow;
 use super::{Effects, omits_only_site};
-use crate::format::{basis, terms};
+use crate::format::basis;
 use hadr_core::phrase::{joined, plural, some_of};
 use hadr_core::value::Moment;
 use hadr_results::failure::label::usual_start;
@@ -124,13 +124,8 @@ impl<'a> Effects<'a> {
 
     /// Words the [`Self::first_outage`] as a sum, if it has several terms.
     pub fn terms_of_first_row(&self) -> Option<String> {
-        let recovery = self.first_outage()?;
-        let basis = recovery.basis.as_deref().filter(|basis| basis.terms.len() > 1)?;
-        let occasion = terms::capitalized(&terms::occasion(self.report, &recovery.when));
-        Some(format!(
-            "{occasion}, recovery takes {}: {}.",
-            time(basis.total()),
-            basis::terms(self.report, basis, None)?
-        ))
+        let basis = self.first_outage()?.basis.as_deref().filter(|basis| basis.terms.len() > 1)?;
+        let sum = basis::terms(self.report, basis, None)?;
+        Some(format!("In the first row, recovery takes {}: {sum}.", time(basis.total())))
     }
 }
