@@ -15,9 +15,24 @@ import { chromium } from "playwright-core";
 
 export const { HADR = "hadr", PAGES = "." } = process.env;
 
+/** Each new window would load these pages of Chromium itself, at the cost of over 2 s of CPU time for each test. */
+const WINDOW_FEATURES = "InitialWebUI,PreloadTopChromeWebUI,WebUIOmniboxAimPopup,WebUIOmniboxPopup,WebUIReloadButton";
+/** Chromium reads only the last list, so it repeats those that Playwright turns off to stay offline and in control. */
+const PLAYWRIGHT_FEATURES = [
+  "AimEnabled,HttpsFirstBalancedModeAutoEnable,HttpsUpgrades,LensOverlay,MediaRouter,NetworkTimeServiceQuerying",
+  "OptimizationHints,PreconnectToSearch,AvoidUnnecessaryBeforeUnloadCheckSync,DestroyProfileOnBrowserClose",
+  "PaintHolding,ThirdPartyStoragePartitioning",
+].join();
+
 const browser = chromium.launch({
   executablePath: process.env.CHROMIUM,
-  args: ["--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-component-update"],
+  args: [
+    "--disable-gpu",
+    "--disable-quic",
+    "--disable-background-networking",
+    "--disable-component-update",
+    `--disable-features=${WINDOW_FEATURES},${PLAYWRIGHT_FEATURES}`,
+  ],
 });
 after(async () => (await browser).close());
 
