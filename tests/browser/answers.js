@@ -222,7 +222,7 @@ test("a register is read through one question, and each press and entry counts o
 
     await context.test("the asked columns have samples and a menu of roles", async () => {
       await shows(estate(page).locator(".overall"), "recovery times are not judged");
-      await shows(unread, /Back by.*4 h · 6 h.*This is right$/);
+      await shows(unread, /Back by.*4 h · 4 h · 4 h.*Effort.*0\.5 · 0\.25 · 1.*This is right$/);
       assert.ok(await unread.getByRole("button", { name: "This is right" }).isDisabled());
       await unread.getByLabel("Read Back by as").selectOption("rto");
       await unread.getByLabel("Read Back by as").waitFor({ state: "detached" });

@@ -358,7 +358,10 @@ pageTest("a hospital's plan goes to a slide, and to a colleague who updates it",
   await assertFits(page);
   await press(page, "Charts");
   await press(page.locator(".thumbnails"), "Summary");
-  assert.match(await chartText(page), /of 40 applications (may )?miss their targets.*gaps/);
+  assert.match(
+    await chartText(page),
+    /of 40 applications (may )?miss their targets.*Maternity System .* 11 h in its test/,
+  );
   await press(page, "Replay");
   await shows(page.locator("#replay .stage"), "Main Campus DC");
   await press(page, "Applications");
