@@ -7,7 +7,9 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { press, shows } from "./support.js";
+import { test } from "node:test";
+import { focusOn, inFirefox, newProfile, typeKeys } from "./firefox.js";
+import { address, press, shows } from "./support.js";
 import { open, pageTest, scenarioText } from "./web-support.js";
 
 /** @import {Page} from "playwright-core" */
@@ -152,4 +154,23 @@ pageTest("the changes of 0.9 are reverted one by one, and the others are made ag
     assert.equal(await scenarioText(page), expected, label);
   }
   assert.equal(expected, list.origin);
+});
+
+test("a draft survives a restart of Firefox", async () => {
+  const profile = newProfile();
+  const storage = { expression: "JSON.stringify({ ...localStorage })", awaitPromise: false };
+  const kept = await inFirefox(profile, address("hadr"), async (call) => {
+    await focusOn(call, ".start > .choices button");
+    await typeKeys(call, "\n");
+    await focusOn(call, ".cm-content");
+    await typeKeys(call, "unfinished\n");
+    return (await call("script.evaluate", storage)).result?.value ?? "";
+  });
+  assert.match(kept, /unfinished.*objectives:/);
+  await inFirefox(profile, address("hadr"), async (call) => {
+    assert.match(await focusOn(call, ".draft .choice"), /Kept in this browser.*Last edit: unfinished/);
+    await typeKeys(call, "\n");
+    assert.match(await focusOn(call, ".cm-content"), /^unfinishedhadr: 1title: /);
+    assert.equal((await call("script.evaluate", storage)).result?.value, kept);
+  });
 });
