@@ -27,6 +27,33 @@ spec:
 `);
 }
 
+/** @param {string[]} names Those of Deployments. */
+function cluster(...names) {
+  return Buffer.from(names.map((name) => manifests(name, 2)).join("---\n"));
+}
+
+/** @param {string[]} names Those of EC2 instances. */
+function terraformPlan(...names) {
+  const resources = names.map((name) => {
+    const values = { availability_zone: "eu-north-1a" };
+    return { address: `aws_instance.${name}`, mode: "managed", type: "aws_instance", name, values };
+  });
+  return Buffer.from(JSON.stringify({ format_version: "1.2", planned_values: { root_module: { resources } } }));
+}
+
+/**
+ * Types a capacity for an imported service, and returns the whole text.
+ * @param {Page} page
+ * @param {string} service
+ */
+async function typeCapacity(page, service) {
+  const firstLine = new RegExp(`^  ${service}:.*\n`, "m");
+  const typed = (await scenarioText(page)).replace(firstLine, "$&    capacity_each: 70 requests/s\n");
+  assert.match(typed, /capacity_each/);
+  await retype(page, typed);
+  return typed;
+}
+
 /** @param {Page} page */
 async function countDrafts(page) {
   await press(page, /^hadr$/);
@@ -88,6 +115,91 @@ pageTest("unrelated manifests are a new import, which Cancel leaves", async (pag
   assert.equal(await scenarioText(page), text);
 });
 
+pageTest("another project's file of the same name is a new scenario", async (page) => {
+  await open(page, "plan.json", terraformPlan("shop", "stock"));
+  await press(page, "Simulate");
+  const first = await typeCapacity(page, "shop");
+  await drop(page, "plan.json", terraformPlan("wiki", "mail"));
+  await shows(page.locator(".sample"), "wiki");
+  assert.deepEqual(await page.locator(".import-bar fieldset button").allTextContents(), ["Simulate"]);
+  await press(page, "Simulate");
+  assert.doesNotMatch(await scenarioText(page), /shop|capacity_each/);
+  assert.equal(await countDrafts(page), 2);
+
+  // One name in common may be chance.
+  await open(page, "plan.json", terraformPlan("shop", "till"));
+  await shows(page.locator(".sample"), "till");
+  assert.equal(await page.locator(".import-bar .primary").innerText(), "Simulate");
+  await press(page, "Update the plan");
+  assert.match(await scenarioText(page), /capacity_each.*till/s);
+  assert.equal(await countDrafts(page), 3);
+  await page.locator(".draft .choice").last().click();
+  assert.equal(await scenarioText(page), first);
+});
+
+pageTest("Undo takes back an update, and the page speaks of no list", async (page) => {
+  await open(page, "plan.json", terraformPlan("shop"));
+  await press(page, "Simulate");
+  const first = (await scenarioText(page)).replace(/(?<=^ {4}in: eu-north-1)a/m, "a # ours");
+  await retype(page, first);
+  await press(page, "Changes (1)");
+  const [picker] = await Promise.all([page.waitForEvent("filechooser"), press(page, "Import corrected files…")]);
+  const buffer = Buffer.from(String(terraformPlan("shop", "stock")).replaceAll("1a", "1b"));
+  await picker.setFiles({ name: "plan.json", mimeType: "application/json", buffer });
+  await press(page, "Update the plan");
+  await shows(page.locator(".message"), "1 of 1 value not applied");
+  await press(page, "Review");
+  assert.doesNotMatch(await page.locator(".changes, .message").allInnerTexts().then(String), /\b(list|cell)/);
+  await press(page, "Undo");
+  await shows(page.locator(".message"), "The update is undone");
+  assert.equal(await scenarioText(page), first);
+  await page.reload();
+  assert.equal(await scenarioText(page), first);
+});
+
+pageTest("an update gives no other service what was typed for one that is gone", async (page) => {
+  await open(page, "cluster.yaml", cluster("billing", "search", "web"));
+  await press(page, "Simulate");
+  await typeCapacity(page, "billing");
+  await drop(page, "cluster.yaml", cluster("mailer", "search", "web"));
+  await press(page, "Update the plan");
+  await shows(page.locator(".message"), "Kept");
+  assert.doesNotMatch(await scenarioText(page), /capacity_each/);
+  await press(page, "Changes (1, 1 not applied)");
+  await shows(page.locator(".changes .caveat"), /Not applied: you typed .capacity_each: 70.*no longer has .billing/);
+});
+
+pageTest("one click takes a typed entry point, which no other import inherits", async (page) => {
+  const entries = page.getByLabel("Entry points");
+  /** A person releases the button after the field has lost the focus. */
+  const clickSimulate = () => page.getByRole("button", { name: "Simulate" }).click({ delay: 50 });
+  await open(page, "shop.yaml", cluster("billing", "web"));
+  await entries.fill("wbe");
+  await clickSimulate();
+  await shows(page.getByRole("alert"), "the entry point `wbe`");
+  await entries.fill("web");
+  await clickSimulate();
+  assert.match(await scenarioText(page), /enter: web/);
+
+  for (const [name, files] of Object.entries({ "wiki.yaml": ["billing", "web"], "shop.yaml": ["mailer", "web"] })) {
+    await drop(page, name, cluster(...files));
+    await shows(page.locator(".sample"), `enter: ${files[0]}`);
+    assert.equal(await entries.inputValue(), "");
+    await press(page, "Cancel");
+    await page.locator("#replay").waitFor();
+  }
+  await drop(page, "shop.yaml", cluster("billing", "mailer", "web"));
+  await shows(page.locator(".sample"), "mailer");
+  assert.equal(await entries.inputValue(), "web");
+});
+
+pageTest("a scenario without its version opens with an error in line 1", async (page) => {
+  const text = QUICK_SHOP.replace(/^hadr: 1\r?\n/m, "");
+  await open(page, "shop.yaml", text);
+  await shows(page.getByRole("alert"), /language version is missing.*shop\.yaml:1:1.*write `hadr: 1`/s);
+  assert.equal(await scenarioText(page), text);
+});
+
 pageTest("a refused file and a folder leave the design open", async (page) => {
   await open(page, "shop.yaml", QUICK_SHOP);
   await shows(page.locator(".standing"), "125%");
@@ -142,6 +254,29 @@ pageTest("the first screen follows another tab, which hears of a removal", async
   await retype(page, "hadr: 1\nnewest");
   await shows(tab.locator(".draft"), "Last edit: newest");
   assert.ok(await page.locator(".notices .caveat").isHidden());
+});
+
+pageTest("a tab says that another has a newer version, and that typing makes a copy", async (page) => {
+  const notice = page.locator(".notices .caveat:visible");
+  await open(page, "shop.yaml", "hadr: 1\n");
+  await retype(page, "hadr: 1\nfirst");
+  const tab = await otherTab(page);
+  await press(tab, /^shop\.yaml/);
+  await retype(tab, "hadr: 1\nsecond");
+  await shows(notice, "Another tab has changed this scenario.");
+  assert.equal(readFileSync(await savedBy(page, () => press(page, "Save")), "utf8"), "hadr: 1\nfirst");
+  await shows(page.locator(".message"), "Saved without the changes that another tab has made");
+  await press(notice, "Open the newer version");
+  await shows(editor(page), "second");
+  assert.equal(await notice.count(), 0);
+
+  await retype(tab, "hadr: 1\nthird");
+  await shows(notice, "If you edit it here, the browser keeps a second copy");
+  await retype(page, "hadr: 1\nfourth");
+  await shows(notice, "this is now a second copy");
+  assert.equal(await countDrafts(page), 2);
+  await shows(page.locator(".start"), /Last edit: fourth.*Last edit: third/);
+  assert.equal(await tab.locator(".notices .caveat:visible").count(), 0);
 });
 
 pageTest("a result names the values that were not in its file", async (page) => {

@@ -18,6 +18,8 @@ const COMPARED = process.env.HADR_FULL
   : ["one-pool.yaml", "sql-mirror.yaml", "lync-two-pools.yaml", "ransomware-drill.yaml"];
 const TOLERANCE = 1e-9;
 const STUDY_MILLISECONDS = 600000;
+/** For 75 ms after it has opened, the list of completions takes no key. */
+const COMPLETION_MILLISECONDS = 200;
 
 /**
  * The verdicts, once they are current.
@@ -373,6 +375,41 @@ pageTest("keys are completed and described", async (page) => {
   await retype(page, "hadr: 1\nservices:\n  records: {instances: 2}\n  portal:\n    needs: rec");
   await page.keyboard.press("Control+Space");
   await page.getByRole("option", { name: /^records/ }).waitFor();
+});
+
+pageTest("Enter accepts a completion only if the list was asked for", async (page) => {
+  const start = "hadr: 1\nservices:\n  db-reporting: {instances: 2}\n  web:\n    ";
+  await open(page, "shop.yaml", start);
+  /** Presses Enter once the list offers a word, and would let it be accepted. */
+  const enterAt = async (/** @type {RegExp} */ name) => {
+    await page.getByRole("option", { name }).first().waitFor();
+    await page.waitForTimeout(COMPLETION_MILLISECONDS);
+    await page.keyboard.press("Enter");
+  };
+  // By then, the editor has its schema.
+  await part(page, "web/1").waitFor();
+  await editor(page).press("Control+End");
+
+  await page.keyboard.type("overload: refuse");
+  await enterAt(/^refuse/);
+  await page.keyboard.type("needs: db");
+  await enterAt(/^db-reporting/);
+  assert.equal(await scenarioText(page), `${start}overload: refuse\n    needs: db\n    `);
+
+  await retype(page, `${start}needs: db`);
+  await page.keyboard.press("Control+Space");
+  await enterAt(/^db-reporting/);
+  assert.equal(await scenarioText(page), `${start}needs: db-reporting`);
+
+  // The request holds for one word.
+  await retype(page, start);
+  await page.keyboard.press("Control+Space");
+  await page.locator(".source").getByRole("option", { selected: true }).waitFor();
+  await page.keyboard.type("needs");
+  await page.getByRole("option", { name: "needs", exact: true, selected: true }).waitFor();
+  await page.keyboard.type(": db");
+  await enterAt(/^db-reporting/);
+  assert.equal(await scenarioText(page), `${start}needs: db\n    `);
 });
 
 pageTest("unsaved text survives a reload and another file", async (page) => {

@@ -1,10 +1,11 @@
 // Keeps the plan of a workbench in the browser, and adds the editor of its text.
 
-import { button, element, labeled, setText } from "../../view/page/player/dom.js";
+import { button, element, labeled } from "../../view/page/player/dom.js";
 import { filePicker } from "../../view/page/player/screen.js";
 import { OUTDATED, Workbench } from "../../view/page/player/workbench.js";
-import { findDraft, holdDraft, isUnstored, keepDraft } from "./drafts.js";
+import { findDraft, holdDraft, isOutdated, isUnstored, keepDraft } from "./drafts.js";
 import { Editor } from "./editor.js";
+import { isList } from "./outline.js";
 import { Thread } from "./thread.js";
 import { Viewer } from "./viewer.js";
 
@@ -15,11 +16,17 @@ import { Viewer } from "./viewer.js";
 const TYPING_MILLISECONDS = 150;
 const UNKEPT = "This browser does not keep your text. Save it before you close the page.";
 const REMOVED = "Another tab has removed this text from the browser. Save it, or edit it to keep it again.";
+const OLDER = "Another tab has changed this scenario. If you edit it here, the browser keeps a second copy. ";
+const COPIED = "Another tab has changed this scenario too, so this is now a second copy. The first screen has both.";
 
 export class DraftKeeper {
   /**
    * @param {Draft} draft
-   * @param {{goHome: () => void, openFiles: (files: File[]) => void, reopenImport: (draft: Draft) => boolean}} app
+   * @param {object} app
+   * @param {() => void} app.goHome
+   * @param {() => void} app.followHistory
+   * @param {(files: File[]) => void} app.openFiles
+   * @param {(draft: Draft) => boolean} app.reopenImport
    */
   constructor(draft, app) {
     const { name, origin = draft.text, changes = [], choices } = draft;
@@ -39,15 +46,22 @@ export class DraftKeeper {
       if (!app.reopenImport(this.draft)) filePicker(open).click();
     };
     this.correctImport = choices && correctImport;
-    this.otherFile = choices && { label: "Import a corrected list…", open };
+    this.isList = isList(origin);
+    this.otherFile = choices && { label: this.isList ? "Import a corrected list…" : "Import corrected files…", open };
+    /** @type {(() => void) | undefined} Returns to the plan that this one has updated. */
+    this.undoUpdate = undefined;
     /** @param {number} line */
     this.showLine = (line) => {
       this.showEditor(true);
       this.editor.showLine(line, this.described);
     };
 
-    this.unkept = element("p", "caveat", UNKEPT);
-    this.unkept.hidden = !isUnstored(draft);
+    /** Whether another tab has removed the draft since it was last kept. */
+    this.isRemoved = false;
+    /** Whether the draft has become a second copy, because another tab had changed it. */
+    this.isCopy = false;
+    this.notice = element("p", "caveat");
+    this.showNotice();
     const parts = [element("b", "source-head", name), this.editor.view.dom, this.editor.help];
     this.source = labeled(element("section", "source", ...parts), "Editor");
     this.toggle = button("save", () => this.showEditor(Boolean(this.source.hidden)), "Scenario text");
@@ -73,7 +87,7 @@ export class DraftKeeper {
     const viewer = new Viewer(this.draft.name, options, (root, transport) => new Workbench(root, transport, this));
     const { host } = viewer.views;
     host.frame.opener.before(this.toggle);
-    host.frame.problem.after(this.unkept);
+    host.frame.problem.after(this.notice);
     host.frame.bar.before(this.source);
     host.onEstate = () => {
       if (this.isEditorUnasked) this.showEditor(false);
@@ -121,17 +135,35 @@ export class DraftKeeper {
     this.plan = { ...this.plan, text, changes };
     this.draft = keepDraft(this.draft, text, changes);
     if (this.draft.id !== id || history.state?.draft) this.remember();
-    setText(this.unkept, UNKEPT);
-    this.unkept.hidden = !isUnstored(this.draft);
+    this.isRemoved = false;
+    this.isCopy ||= this.draft.id !== id;
+    this.showNotice();
     this.bench.showChanges();
   }
 
   /** After another tab has changed the storage. */
   followDrafts() {
-    if (!this.draft.changes || findDraft(this.draft.id)) return;
-    holdDraft(this.draft);
-    setText(this.unkept, REMOVED);
-    this.unkept.hidden = false;
+    if (this.draft.changes && !findDraft(this.draft.id)) {
+      holdDraft(this.draft);
+      this.isRemoved = true;
+    }
+    this.showNotice();
+  }
+
+  /** Undefined unless another tab has changed the draft. */
+  newerVersionButton() {
+    if (!isOutdated(this.draft)) return undefined;
+    return button("plain", () => this.app.followHistory(), "Open the newer version");
+  }
+
+  /** Says if the browser does not keep this text, or keeps another in its place. */
+  showNotice() {
+    const { notice } = this;
+    const openNewer = this.newerVersionButton();
+    if (openNewer) notice.replaceChildren(OLDER, openNewer);
+    else if (isUnstored(this.draft)) notice.replaceChildren(this.isRemoved ? REMOVED : UNKEPT);
+    else notice.replaceChildren(this.isCopy ? COPIED : "");
+    notice.hidden = notice.textContent === "";
   }
 
   /** For a reload. A file without changes is not in the storage, so the history of the tab holds it. */
@@ -189,7 +221,9 @@ export class DraftKeeper {
   async undo() {
     const { text } = this.plan;
     this.editor.undo();
-    return this.editor.text !== text;
+    if (this.editor.text !== text) return true;
+    this.undoUpdate?.();
+    return this.undoUpdate !== undefined;
   }
 
   async redo() {

@@ -39,11 +39,10 @@ export function newDraft(name, text) {
  * @param {Change[]} changes
  */
 export function keepDraft(earlier, text, changes) {
-  const known = findDraft(earlier.id);
   const draft = { ...earlier, ...newDraft(earlier.name, text), origin: earlier.origin ?? earlier.text, changes };
   const oldLines = new Set(`${draft.origin}\n${earlier.text}`.split(/\r?\n/));
   draft.editedLine = text.split("\n").find((line) => line.trim() && !oldLines.has(line)) ?? earlier.editedLine;
-  if (!known || known.text === earlier.text) draft.id = earlier.id;
+  if (!isOutdated(earlier)) draft.id = earlier.id;
   unstored.set(draft.id, draft);
   withStorage((storage) => {
     storage.setItem(PREFIX + draft.id, JSON.stringify(draft));
@@ -71,6 +70,15 @@ export function draftOfPlan({ name, origin, changes, text, choices }, superseded
  */
 export function holdDraft(draft) {
   unstored.set(draft.id, draft);
+}
+
+/**
+ * Whether another tab has changed the draft.
+ * @param {Draft} draft
+ */
+export function isOutdated({ id, text, changes = [] }) {
+  const known = findDraft(id);
+  return known !== undefined && JSON.stringify([known.text, known.changes ?? []]) !== JSON.stringify([text, changes]);
 }
 
 /** @param {Draft} draft */

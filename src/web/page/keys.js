@@ -1,9 +1,19 @@
 // Completes and describes keys, from the JSON Schema that the engine gives.
 
-import { autocompletion } from "@codemirror/autocomplete";
+import {
+  autocompletion,
+  completionKeymap,
+  completionStatus,
+  currentCompletions,
+  selectedCompletionIndex,
+  setSelectedCompletion,
+  startCompletion,
+} from "@codemirror/autocomplete";
 import { ensureSyntaxTree, syntaxTree } from "@codemirror/language";
-import { hoverTooltip } from "@codemirror/view";
+import { Prec } from "@codemirror/state";
+import { EditorView, hoverTooltip, keymap } from "@codemirror/view";
 import { element } from "../../view/page/player/dom.js";
+import { entriesOf } from "./outline.js";
 
 /** @import {Completion, CompletionContext} from "@codemirror/autocomplete" */
 /** @import {EditorState} from "@codemirror/state" */
@@ -22,7 +32,30 @@ export function keyHelp(schema) {
     const text = describeKey(schema, state, word.to + 1);
     return text ? { pos: word.from, end: word.to, create: () => ({ dom: element("div", "described", text) }) } : null;
   });
-  return [hover, autocompletion({ override: [(context) => complete(schema, context)], icons: false })];
+  const list = autocompletion({
+    override: [(context) => complete(schema, context)],
+    icons: false,
+    selectOnOpen: false,
+  });
+  return [hover, selectOnRequest(), list];
+}
+
+/** Enter accepts the selected completion, so the first one is selected only if the user has asked for the list. */
+function selectOnRequest() {
+  let isAsked = false;
+  const ask = (/** @type {EditorView} */ view) => {
+    isAsked = true;
+    return startCompletion(view);
+  };
+  const keys = completionKeymap.filter(({ run }) => run === startCompletion).map((key) => ({ ...key, run: ask }));
+  const select = EditorView.updateListener.of(({ view, state, docChanged }) => {
+    const status = completionStatus(state);
+    // The request ends with its word. The list then closes, or is computed for the next word.
+    if (status === null || (status === "pending" && docChanged)) isAsked = false;
+    if (!isAsked || currentCompletions(state).length === 0) return;
+    if (docChanged || selectedCompletionIndex(state) === null) view.dispatch({ effects: setSelectedCompletion(0) });
+  });
+  return [Prec.highest(keymap.of(keys)), select];
 }
 
 /**
@@ -72,18 +105,9 @@ function complete(schema, context) {
  * @param {EditorState} state
  */
 function names(state) {
-  /** @type {Completion[]} */
-  const found = [];
   const tree = ensureSyntaxTree(state, state.doc.length) ?? syntaxTree(state);
-  for (const section of tree.topNode.getChild("Document")?.getChild("BlockMapping")?.getChildren("Pair") ?? []) {
-    const detail = state.sliceDoc(section.from, section.firstChild?.to);
-    if (!NAMING.includes(detail)) continue;
-    for (const entry of ["Pair", "Item"].flatMap((kind) => section.lastChild?.getChildren(kind) ?? [])) {
-      const { from, to } = entry.getChild("Key") ?? entry;
-      found.push({ label: state.sliceDoc(from, to), detail });
-    }
-  }
-  return found;
+  const entries = entriesOf(state.doc.toString(), tree).filter(({ section }) => NAMING.includes(section));
+  return entries.map(({ section, name }) => ({ label: name, detail: section }));
 }
 
 /**

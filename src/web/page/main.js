@@ -8,6 +8,7 @@ import { reasonOf } from "../../view/page/player/requests.js";
 import { linkLogo, onDroppedFiles, onShortcut, problemBox, screen } from "../../view/page/player/screen.js";
 import { DraftKeeper } from "./draft-keeper.js";
 import { allDrafts, draftOfPlan, findDraft, newDraft } from "./drafts.js";
+import { keptShare } from "./outline.js";
 import { startScreen } from "./start.js";
 import { compileEngine, embedded, Thread } from "./thread.js";
 import { Viewer } from "./viewer.js";
@@ -33,8 +34,10 @@ import { Viewer } from "./viewer.js";
  * @property {Draft | undefined} draft An earlier import, which they may correct.
  * @property {boolean} isLikely Whether they probably do, so that they are read with its choices.
  * @property {Imported} [imported] What they give with these choices.
+ * @property {boolean} [areSameFiles] Whether they are those of the earlier import.
  */
 
+const UNDONE = "The update is undone. The first screen still has the updated version.";
 const NO_DRAFT = "This browser keeps no text for that address. If you have saved it, open its file.";
 
 class App {
@@ -147,7 +150,7 @@ class App {
   showDraft(draft, showsEditor) {
     const keeper = this.show(() => new DraftKeeper(draft, this));
     keeper.showEditor(showsEditor);
-    return keeper.bench;
+    return keeper;
   }
 
   /**
@@ -155,7 +158,12 @@ class App {
    * @param {Scenario} scenario
    */
   openScenario(name, { text, plan, notice }) {
-    this.openDraft(plan ? draftOfPlan(plan) : newDraft(name, text)).host.frame.say(notice ?? "");
+    this.openDraft(plan ? draftOfPlan(plan) : newDraft(name, text)).bench.host.frame.say(notice ?? "");
+  }
+
+  /** @param {Draft} draft As it was before an update. */
+  restore({ name, text, origin = text, changes = [], choices }) {
+    this.openDraft(draftOfPlan({ name, origin, changes, text, choices })).bench.host.frame.say(UNDONE);
   }
 
   /**
@@ -165,7 +173,7 @@ class App {
   reopenImport(draft) {
     const { imported } = this;
     if (!imported || imported.origin !== draft.origin) return false;
-    this.openImport({ files: imported.files, name: draft.name, draft, isLikely: true });
+    this.openImport({ files: imported.files, name: draft.name, draft, isLikely: true, areSameFiles: true });
     return true;
   }
 
@@ -189,18 +197,18 @@ class App {
    * @returns {Promise<Reading>}
    */
   async tryImport(files, name) {
-    const imports = allDrafts().filter(({ choices }) => choices);
     const open = this.screen?.draft;
-    const likely = open?.choices ? open : imports.find((other) => other.name === name && other.changes?.length);
-    if (likely) {
-      const imported = await this.opener.call("import", files, likely.choices ?? {});
-      // The import screen can adapt the choices to a corrected list. Other files that they do not fit are unrelated.
-      const isCorrectedList = likely.name === name && imported.survey.tables.length > 0;
-      if (!imported.error || isCorrectedList) return { files, name, draft: likely, isLikely: true, imported };
+    const changed = allDrafts().filter(({ id, choices, changes }) => choices && changes?.length && id !== open?.id);
+    const opened = open?.choices ? [open] : [];
+    const plain = await this.opener.call("import", files, {});
+    for (const draft of [...opened, ...changed.filter((other) => other.name === name)]) {
+      const imported = await this.opener.call("import", files, draft.choices ?? {});
+      if (corrects(draft, name, imported, plain)) return { files, name, draft, isLikely: true, imported };
     }
-    const imported = await this.opener.call("import", files, {});
-    if (imported.error && imported.survey.tables.length === 0) throw new Error(imported.error);
-    return { files, name, draft: likely ?? imports.find(({ changes }) => changes?.length), isLikely: false, imported };
+    const { error, survey, scenario } = plain;
+    if (error && survey.tables.length === 0) throw new Error(error);
+    const mayCorrect = (/** @type {Draft} */ other) => !scenario || keptShare(other.origin ?? "", scenario) > 0;
+    return { files, name, draft: [...opened, ...changed].find(mayCorrect), isLikely: false, imported: plain };
   }
 
   /** @param {Reading} reading */
@@ -212,7 +220,7 @@ class App {
    * @param {Reading} reading
    * @returns {Screen}
    */
-  importScreen({ files, name, draft, isLikely, imported }) {
+  importScreen({ files, name, draft, isLikely, imported, areSameFiles }) {
     const thread = new Thread("import");
     const host = {
       title: `Import ${files.map((file) => file.name).join(", ")}`,
@@ -228,10 +236,14 @@ class App {
       accept: async (choices, isUpdate, origin) => {
         const changes = (isUpdate && draft?.changes) || [];
         const plan = await thread.call("replay", { name, origin, changes, text: origin, choices }, draft?.origin ?? "");
-        // The new plan has all the changes of the draft, so nothing is lost with that.
-        const supersedes = draft?.name === name && changes.length === draft.changes?.length;
+        const earlier = isUpdate || (isLikely && !draft?.changes?.length) ? draft : undefined;
+        // Two projects can have files and services of the same names. So a plan is replaced only by one that has all of
+        // its changes and services.
+        const supersedes = earlier?.name === name && (areSameFiles || keptShare(earlier.origin ?? "", origin) === 1);
         this.imported = { origin, files };
-        this.openDraft(draftOfPlan(plan, supersedes ? draft : undefined)).announceImport();
+        const keeper = this.openDraft(draftOfPlan(plan, supersedes ? earlier : undefined));
+        keeper.bench.announceImport();
+        if (earlier) keeper.undoUpdate = () => this.restore(earlier);
       },
       cancel: () => history.back(),
     };
@@ -239,6 +251,23 @@ class App {
     linkLogo(node, () => this.goHome());
     return { node, isImport: true, close: () => thread.end() };
   }
+}
+
+/**
+ * Whether files are probably a corrected version of an import: they have most of its services.
+ * @param {Draft} draft
+ * @param {string} name That of their scenario.
+ * @param {Imported} imported What they give with the choices of the draft.
+ * @param {Imported} plain What they give without choices.
+ */
+function corrects(draft, name, imported, plain) {
+  const hasTables = imported.survey.tables.length > 0;
+  // The import screen can adapt the choices to a corrected list. Other files that they do not fit are unrelated.
+  if (imported.error && !(hasTables && draft.name === name)) return false;
+  // With nothing to update, infrastructure under another name is a new import, which has its own entry points.
+  if (!hasTables && draft.name !== name && !draft.changes?.length) return false;
+  const scenario = imported.scenario ?? plain.scenario;
+  return !scenario || keptShare(draft.origin ?? "", scenario) > 0.5;
 }
 
 /** @param {File} file */

@@ -9,6 +9,7 @@ import { filePicker } from "./screen.js";
 export class ChangePane {
   /**
    * @param {object} host
+   * @param {boolean} host.isList
    * @param {(change: Change) => Promise<string>} host.change
    * @param {(old: Change, replacement?: Change) => Promise<string>} host.replaceChange
    * @param {() => void} host.showComparison
@@ -59,9 +60,8 @@ export class ChangePane {
     if (refusal) subject.append(element("p", "caveat", `Not applied: ${refusal}`));
     if (omissions.length > 0) {
       const cells = omissions.map(({ cell, reason }) => element("p", "", `${cell}: ${reason}`));
-      subject.append(
-        element("div", "caveat", `${omissions.length} of ${cellCount(change)} cells not applied`, ...cells),
-      );
+      const count = `${omissions.length} of ${cellCount(change)} ${terms(this.host).part}s not applied`;
+      subject.append(element("div", "caveat", count, ...cells));
     }
     if (change.conflict) subject.append(conflictQuestion(change, this.host));
     const after = element("td", "", to);
@@ -91,38 +91,49 @@ export function describeChange({ label, from, to }) {
 }
 
 /**
- * What has become of the changes of a plan on another version of its list.
+ * What has become of the changes of a plan on another version of its import.
  * @param {string} verb
  * @param {Change[]} changes
+ * @param {{isList: boolean}} plan
  */
-export function describeOutcome(verb, changes) {
+export function describeOutcome(verb, changes, plan) {
+  const { whole, part } = terms(plan);
   const { all, refused, conflicts } = countCells(changes);
   if (refused + conflicts === 0) return `${verb} all answers and changes (${changes.length}).`;
   const clauses = [];
-  if (refused > 0) clauses.push(`${refused} of ${all} ${all === 1 ? "cell" : "cells"} not applied`);
+  if (refused > 0) clauses.push(`${refused} of ${all} ${part}${all === 1 ? "" : "s"} not applied`);
   if (conflicts > 0)
-    clauses.push(`${conflicts} ${conflicts === 1 ? "edit conflicts" : "edits conflict"} with the list`);
+    clauses.push(`${conflicts} ${conflicts === 1 ? "edit conflicts" : "edits conflict"} with the ${whole}`);
   return `${verb} the answers and changes, but ${clauses.join(", and ")}.`;
 }
 
 /**
- * Asks which value holds, for an edit of one that the list has changed since.
+ * Asks which value holds, for an edit of one that the import has changed since.
  * @param {Change} change
- * @param {{replaceChange: (old: Change, replacement?: Change) => Promise<string>}} host
+ * @param {{isList: boolean, replaceChange: (old: Change, replacement?: Change) => Promise<string>}} host
  */
 export function conflictQuestion(change, host) {
   const { label, to, replaced, conflict } = change;
+  const { whole } = terms(host);
   const was = (conflict?.was ?? replaced) || "none";
-  const text = `${label}: the list has changed from ${was} to ${conflict?.listed} since your edit.`;
+  const text = `${label}: the ${whole} has changed from ${was} to ${conflict?.listed} since your edit.`;
   const keep = () => host.replaceChange(change, { ...change, replaced: undefined });
   const answers = [
     labeled(button("action", keep, `Keep ${to || "my edit"}`), `Keep my edit: ${label}`),
     labeled(
-      button("action", () => host.replaceChange(change), "Use the list"),
-      `Use the list: ${label}`,
+      button("action", () => host.replaceChange(change), `Use the ${whole}`),
+      `Use the ${whole}: ${label}`,
     ),
   ];
   return element("div", "question conflict", element("span", "", text), ...answers);
+}
+
+/**
+ * The words for what was imported, and for one of its parts.
+ * @param {{isList: boolean}} plan
+ */
+function terms({ isList }) {
+  return isList ? { whole: "list", part: "cell" } : { whole: "import", part: "value" };
 }
 
 /** @param {Change[]} changes */

@@ -34,6 +34,10 @@ export class ImportScreen {
     this.isTouched = false;
     /** Counts the imports, of which only the last is shown. */
     this.turn = 0;
+    this.isReading = false;
+    /** @type {(() => void) | undefined} The action of a button that was pressed during the last import. */
+    this.pressed = undefined;
+    /** That of the last import. It is empty after an error. */
     this.scenario = "";
     /** Why some choices of the earlier plan were left out. */
     this.staleness = "";
@@ -55,6 +59,11 @@ export class ImportScreen {
       isUpdate ? "Start a new plan" : "Simulate",
     );
     this.accept = element("fieldset", "actions", start);
+    this.accept.disabled = true;
+    // The click that ends the typing of a correction must find its button enabled.
+    this.tables.addEventListener("input", () => {
+      this.accept.disabled = false;
+    });
     this.offer = element("p", "offer");
     if (changes.length > 0) {
       this.accept.append(button(isUpdate ? "action primary" : "action", () => this.finish(true), "Update the plan"));
@@ -81,12 +90,13 @@ export class ImportScreen {
   choose(changed) {
     this.choices = { ...this.choices, ...changed };
     this.isTouched = true;
+    this.pressed = undefined;
     this.read();
   }
 
   async read() {
     const turn = ++this.turn;
-    this.accept.disabled = true;
+    this.isReading = true;
     this.account.querySelector(".reading")?.setAttribute("disabled", "");
     setText(this.headline, "Reading…");
     const survey = { tables: [], roles: [], values: [], names: [] };
@@ -97,12 +107,21 @@ export class ImportScreen {
       this.staleness = `The choices that no longer apply are left out, since ${imported.error}`;
       this.choices = imported.still_valid;
       this.read();
-    } else this.show(imported);
+      return;
+    }
+    this.isReading = false;
+    this.show(imported);
+    this.pressed?.();
   }
 
-  /** @param {boolean} isUpdate */
+  /**
+   * A click that ends the typing in a field also begins an import, so it waits for that.
+   * @param {boolean} isUpdate
+   */
   finish(isUpdate) {
     this.accept.disabled = true;
+    this.pressed = this.isReading ? () => this.finish(isUpdate) : undefined;
+    if (this.isReading || !this.scenario) return;
     this.host.accept(this.choices, isUpdate, this.scenario).catch((error) => {
       this.account.prepend(problemBox(reasonOf(error)));
       this.accept.disabled = false;

@@ -51,6 +51,11 @@ export class ServerKeeper {
     return this.view.plan;
   }
 
+  /** The server imports nothing else. */
+  get isList() {
+    return this.view.list !== null;
+  }
+
   get isUnsaved() {
     return this.view.is_unsaved && this.view.version !== this.savedVersion;
   }
@@ -195,7 +200,7 @@ export class ServerKeeper {
     await this.post({ import: saved });
     this.closeImport();
     const typing = changes.length < record.changes.length ? " The edits of its text are left out." : "";
-    this.bench.sayOutcome(`${file.name}: ${describeOutcome("Applied", this.plan.changes)}${typing}`);
+    this.bench.sayOutcome(`${file.name}: ${describeOutcome("Applied", this.plan.changes, this)}${typing}`);
   }
 
   /**

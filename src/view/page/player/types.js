@@ -169,6 +169,7 @@
  * @property {(change: Change) => Promise<string>} change Shows and returns why it is refused, if it is.
  * @property {(old: Change, replacement?: Change) => Promise<string>} replaceChange Without one, it reverts the change.
  * @property {Change[]} conflicts
+ * @property {boolean} isList Whether the plan comes from a list of applications.
  * @property {Reading | undefined} reading
  * @property {string} text That of the plan.
  * @property {() => Promise<string[]>} prepareComparison Sets the start of "before and after"; returns the changes.
@@ -229,6 +230,7 @@
  * Where a plan is kept. It tells its workbench of each new version.
  * @typedef {object} Keeper
  * @property {Plan} plan
+ * @property {boolean} isList Whether the plan comes from a list of applications.
  * @property {(step: Step, diff: Hunk[]) => Promise<void>} take Rejects with a reason. It may use the step's diff.
  * @property {() => Promise<boolean>} undo False at the start of the history.
  * @property {() => Promise<void>} redo
@@ -238,6 +240,7 @@
  * @property {OtherFile} [otherFile]
  * @property {Reading} [reading] If it has the list, and some of that was not read or is unconfirmed.
  * @property {() => void} [onSave] If only "Save" makes the changes last.
+ * @property {() => HTMLElement | undefined} [newerVersionButton] If another tab has changed the plan, it opens that.
  */
 
 /** @typedef {(change: (current: Choices) => Partial<Choices>) => void} Choosing An earlier choice may be under way. */

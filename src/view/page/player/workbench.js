@@ -78,6 +78,10 @@ export class Workbench {
     return this.keeper.plan.text;
   }
 
+  get isList() {
+    return this.keeper.isList;
+  }
+
   get reading() {
     return this.keeper.reading;
   }
@@ -223,7 +227,7 @@ export class Workbench {
   /** An updated plan says what it has kept. */
   announceImport() {
     const { changes } = this.keeper.plan;
-    if (changes.length > 0) this.sayOutcome(describeOutcome("Kept", changes));
+    if (changes.length > 0) this.sayOutcome(describeOutcome("Kept", changes, this));
   }
 
   /** @param {string} text What has become of the changes. */
@@ -266,7 +270,10 @@ export class Workbench {
       if (!(await this.keepTrial())) this.download(isWhole);
     };
     const refused = [...frame.root.querySelectorAll(/** @type {"input"} */ ("input.value:invalid"))];
-    if (refused.length > 0) {
+    const openNewer = this.keeper.newerVersionButton?.();
+    if (openNewer) {
+      frame.say("Saved without the changes that another tab has made.", openNewer);
+    } else if (refused.length > 0) {
       const omitted = refused.map(({ ariaLabel, value }) => `${ariaLabel}: ${value}`).join("; ");
       frame.say(`Saved without the values that were not accepted (${omitted}).`);
       for (const field of refused) field.dispatchEvent(new KeyboardEvent("keydown", { key: "Escape" }));
