@@ -64,7 +64,7 @@ pageTest("the first screen has the verdict, the failures and the load", "payment
   const text = (/** @type {string} */ selector) => page.locator(selector).textContent();
   assertHas(await text("#objectives li:first-child"), "FAIL", "headroom", "150%", "london", "12,000");
   assertHas(await text("#objectives li:last-child"), "PASS", "writes");
-  assertHas(await text("#answer li:last-child"), "PASS", "full standby", "at 100%");
+  assertHas(await text("#answer table"), "full standby", "150% FAIL", "100%", "PASS");
 });
 
 pageTest("the report opens on the table and the chart, under one header", FLAGSHIP, LAPTOP, async (page) => {

@@ -133,10 +133,10 @@ fn a_saved_result_gives_the_same_report_and_charts_as_its_scenario() {
 #[ignore = "slow: run with --include-ignored"]
 fn a_run_ends_with_the_variants_of_the_file() {
     let stdout = hadr(&format!("run {DESIGNS}")).exits(0).stdout;
-    let (_, designs) = stdout.split_once("\nVARIANTS").expect("the file has a variant");
-    assert_says(designs, &["three servers better: peak utilization 150% → 75% (web)"]);
+    let (_, designs) = stdout.split_once("\nDESIGNS").expect("the file has a variant");
+    assert_says(designs, &["baseline three servers", "peak utilization 150% 75%"]);
     assert!(stdout.lines().count() <= 30, "{stdout}");
-    assert_omits(&hadr(&format!("run {DESIGNS} --variant 'three servers'")).exits(0).stdout, &["VARIANTS"]);
+    assert_omits(&hadr(&format!("run {DESIGNS} --variant 'three servers'")).exits(0).stdout, &["DESIGNS"]);
 }
 
 #[test]

@@ -225,10 +225,7 @@ fn a_partial_recovery_reports_the_duration_of_each_stage() {
         &String::from_utf8(view::chart::losses(&report, view::chart::Format::Svg).unwrap()).unwrap(),
         &["if East fails", "14 h"],
     );
-    assert_says(
-        &view::full(&report, false),
-        &["! site east 1 in 43 years 1,200 1 min", "The outage lasts 14 h for 400 users."],
-    );
+    assert_says(&view::full(&report, false), &["! site east 1 in 43 years 1,200 1 min", "of them 400 14 h"]);
     assert_says(
         &view::timeline(&report, None, false, false).unwrap(),
         &["1,200 users down for 1 min, 400 of them for 14 h", "staff: 400 users down"],

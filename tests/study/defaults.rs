@@ -189,6 +189,9 @@ fn each_answer_settles_its_question() {
         for answer in &question.answers {
             let held = verdict(name, &[&format!("{}={}", answer.path, answer.value)]).verdict;
             assert_eq!(run_with(&pasted(&case(name), answer), &[]).objectives[0].verdict, held, "{name}: {answer:?}");
+            // The table of the question has said so beforehand, unless it leaves the verdict open.
+            let reply = question.replies.iter().find(|reply| reply.value.as_ref() == Some(&answer.value));
+            assert!(reply.and_then(|reply| reply.verdict).is_none_or(|said| said == held), "{name}: {reply:?}");
             settled.push(held);
         }
         assert_eq!(settled, expected, "{name}");
@@ -227,10 +230,13 @@ fn an_answer_names_the_entry_of_an_objective_with_two_limits() {
 #[test]
 fn a_question_is_asked_once_and_the_headline_names_it() {
     let second = "objectives.again={rto: 20 min}";
-    let text = words(&view::answer(&report("deep-check", &[second]), false));
-    assert_says(&text, &["2 inconclusive; open: whether the health check of web is deep", "typically takes 4 h"]);
-    assert_eq!(text.matches("`health_check: {like: haproxy, deep: false}` in `services.web`").count(), 1, "{text}");
-    assert_omits(&text, &["PASS"]);
+    let report = report("deep-check", &[second]);
+    assert_says(&view::full(&report, false), &["2 inconclusive; open: whether the health check of web is deep"]);
+    let text = words(&view::answer(&report, false));
+    assert_says(&text, &["no back ~4 h", "again ~4 h", "in services.web"]);
+    assert_eq!(text.matches("`health_check: {like: haproxy, deep: false}`").count(), 1, "{text}");
+    let (verdicts, _) = text.split_once("OPEN QUESTION").expect("a question");
+    assert_omits(verdicts, &["PASS"]);
 }
 
 #[test]
@@ -247,7 +253,7 @@ fn a_variant_names_its_open_questions_beside_its_misses() {
     let text = case("deep-check").replace("objectives: {", "objectives: {quick: {rto: {at_most: 1 h, after: site}}, ")
         + "what_if: {strict: {objectives: {quick: {rto: {at_most: 1 s}}}}}\n";
     let answer = words(&view::answer(&study_mean_times(&model(&text)), false));
-    assert_says(&answer, &["misses “quick”", "is not shown to meet “back”"]);
+    assert_says(&answer, &["back 2.3 min OPEN 2.3 min OPEN", "quick 2.3 min 2.3 min FAIL (limit 1 s)"]);
 }
 
 #[test]

@@ -99,7 +99,7 @@ incidents:
 objectives: {back: {rto: 1 h, after: incident}}
 ",
     );
-    assert_says(&view::answer(&report, false), &["210 11 h The outage lasts 30 h for 10 users."]);
+    assert_says(&view::answer(&report, false), &["210 11 h of them 10 30 h"]);
 }
 
 #[test]

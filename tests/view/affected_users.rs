@@ -31,7 +31,7 @@ incidents:
         &hadr_view::TextStyle::new(false).with_width(200).failures(&report),
         &[
             "11,000 30 min The outage affects only the user group “many”. It leaves 400 users degraded for 12 h.",
-            "11,400 30 min Service is only degraded. That lasts 12 h for 400 users.",
+            "11,400 30 min of them 400 12 h Service is only degraded.",
         ],
     );
 }
@@ -139,8 +139,10 @@ what_if:
   quick: {services: {db: {mttr: 30 min}}}
 ");
     let rows = [
-        "FAIL more meets “room” (50%); still misses “back” (4 h)",
-        "FAIL quick meets “back” (30 min); still misses “room” (100%)",
+        "DESIGNS baseline more quick limit",
+        "back 4 h FAIL 4 h FAIL 30 min 1 h",
+        "room 100% FAIL 50% 100% FAIL 80%",
+        "verdict FAIL FAIL FAIL",
     ];
     assert_says(&view::answer(&report, false), &rows);
 }
@@ -150,12 +152,11 @@ what_if:
 fn a_noisy_percentile_is_marked_and_an_exact_one_is_not() {
     let noisy =
         "{hadr: 1, services: {web: {}}, users: {staff: {count: 500, enter: web}}, objectives: {back: {rto: 1 h}}}";
-    let summary =
-        |scenario: &str| view::answer(&Study::new(&model(scenario)).without_annual_estimate().run().unwrap(), false);
-    let text = summary(noisy);
-    assert_says(line(&text, "  back  "), &["recovery ~"]);
-    assert_says(&text, &["It is estimated from", "trials (95% CI: "]);
-    let exact = summary(&noisy.must_replace("web: {}", "web: {mttr: {uniform: [600 min, 601 min]}}"));
-    assert_says(&exact, &["recovery 10 h"]);
-    assert_omits(&exact, &["estimated from"]);
+    let run = |scenario: &str| Study::new(&model(scenario)).without_annual_estimate().run().unwrap();
+    let report = run(noisy);
+    assert_says(line(&view::answer(&report, false), "  back  "), &["recovery ~"]);
+    assert_says(&view::full(&report, false), &["it is estimated from", "trials (95% CI: "]);
+    let exact = run(&noisy.must_replace("web: {}", "web: {mttr: {uniform: [600 min, 601 min]}}"));
+    assert_says(&view::answer(&exact, false), &["recovery 10 h"]);
+    assert_omits(&view::full(&exact, false), &["estimated from"]);
 }

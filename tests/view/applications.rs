@@ -187,7 +187,7 @@ fn a_miss_that_waits_for_guessed_people_is_not_made_certain_by_a_worse_one() {
 fn a_variant_says_which_applications_change() {
     let report = study(&format!("{ESTATE}what_if: {{two: {{people: {{team: {{count: 2}}}}}}}}"));
     let text = view::answer(&report, false);
-    assert_says(&text, &["failing applications 2 → 1 (no longer CRM)"]);
+    assert_says(&text, &["failing applications 2 1", "“two” no longer fails for CRM."]);
     assert_omits(&text, &["group 1", "group 2"]);
 }
 

@@ -116,11 +116,11 @@ fn a_health_check_is_stated_only_with_its_interval_and_its_threshold() {
 fn a_profile_is_named_and_so_is_the_lack_of_a_measurement() {
     let summary = |settings: &[&str]| view::answer(&run_with(PAIR, settings), false);
     assert_says(&summary(&[]), &["detection, from the profile patroni (services.db.failover.detect)"]);
-    let promotion = ["services.db.failover.like=active-passive", "services.db.failover.promotion=1 min"];
+    let promotion = ["services.db.failover.like=active-passive", "services.db.failover.promotion=10 s"];
     assert_says(
         &summary(&promotion),
         &[
-            "11 s detection (default) + 1 min promotion",
+            "11 s detection (default) + 10 s promotion",
             "from the unmeasured profile active-passive (services.db.failover.detect)",
         ],
     );
@@ -185,9 +185,12 @@ fn an_annual_figure_keeps_the_assumed_site_and_detection_apart() {
     // Each failure of a provider takes half of the users down for the 26 s of the default health check.
     assert_near!(assumed(AssumedKind::Time), 2.0 * 0.5 * 26.0 / (800.0 * 3600.0), tolerance, "detection");
     assert_near!(basis.total(), total.value, Tolerance::Relative(1e-6), "the sum");
+    // The site makes up a quarter of the downtime, which is too little for the summary.
+    assert_omits(&view::answer(&report, false), &["assume.site.mtbf"]);
+    #[cfg(feature = "charts")]
     assert_says(
-        &view::answer(&report, false),
-        &["Site failures, which make up part of the annual figures (assume.site.mtbf)"],
+        &view::page(&report),
+        &["Site failures, which make up part of the annual figures <code>assume.site.mtbf"],
     );
     for text in [view::full(&report, false), view::markdown(&report)] {
         assert_says(&text, &["Downtime of visitors: ", "min assumed: site failures "]);

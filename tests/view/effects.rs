@@ -140,7 +140,8 @@ fn assert_matches_timelines(report: &Report) {
         if down_for > 0.0 {
             assert_eq!(users.trim_start_matches("≤ "), count(most(|one| one.users)), "{title}");
             let is_in_cell = row.down_for.trim_start_matches("≤ ") == time(down_for);
-            assert!(is_in_cell || sentences.contains(&time(down_for)), "{row:?}, not {down_for} s");
+            let is_below = format!("{} {sentences}", row.of_them).contains(&time(down_for));
+            assert!(is_in_cell || is_below, "{row:?}, not {down_for} s");
         } else {
             assert!(row.down_for.is_empty() || sentences.contains(" only "), "{row:?}");
         }
@@ -258,8 +259,8 @@ fn all_cells_of_a_row_belong_to_one_failure() {
     assert_eq!(rows[2].cells()[..4], ["node/4", "1.2 a year", "100", "7.3 min"]);
     assert_eq!(rows[3].cells()[..4], ["node/1 and 2 others like it", "3.6 a year", "33", "50 s"]);
     let (rows, _) = rows_of("two-datacenters");
-    assert_eq!(rows[0].cells()[..4], ["site a", "1 in 43 years", "900", "1.9 min"]);
-    assert_says(&rows[0].sentences, &["The outage lasts 30 s for 450 "]);
+    assert_eq!(rows[0].cells()[..4], ["site a", "1 in 43 years", "900", "30 s"]);
+    assert_eq!(rows[0].of_them, "of them 450 1.9 min");
 }
 
 #[test]
@@ -267,7 +268,7 @@ fn a_lack_of_capacity_is_no_single_point_of_failure() {
     // The survivor of two servers has room for 400 of 660 requests/s.
     let (rows, _) = rows_of("mixed-pool");
     assert_eq!([&rows[0].name, &rows[0].load], ["! old", "83% → 165%"]);
-    assert_says(&rows[0].sentences, &["The other servers have too little capacity."]);
+    assert_says(&rows[0].of_them, &["5.9 h no capacity left"]);
 }
 
 #[test]

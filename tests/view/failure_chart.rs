@@ -110,7 +110,7 @@ fn each_outage_of_an_incident_is_on_the_strip() {
     assert_eq!(twice.row("0"), "0 | 30 min | 3 h | 3.5 h");
     assert_eq!(twice.shapes(DOWN).len(), 2);
     let often = incident(6);
-    assert_eq!(often.row("0"), "0 | 30 min | 3 h | 3.5 h | 6 h | 16 h");
+    assert_eq!(often.row("0"), "0 | 30 min | 3 h | 3.5 h | 6 h | 15.5 h");
     often.text("intermittent");
 }
 

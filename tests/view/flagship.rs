@@ -79,7 +79,7 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
     }
     assert!(text.lines().all(|line| !line.trim_start().trim_start_matches('…').contains('…')), "{text}");
     assert_says(&text, &["Single point of failure: files.", "Not judged: conferences down", "main cause files@"]);
-    let sections = ["IF THIS FAILS", "OBJECTIVES", "NOT FROM YOUR FILE", "VARIANTS"];
+    let sections = ["IF THIS FAILS", "OBJECTIVES", "NOT FROM YOUR FILE", "DESIGNS"];
     assert!(sections.map(|heading| text.find(heading).expect(heading)).is_sorted(), "{text}");
     assert_omits(&text, &["*", "DECIDING", "typical"]);
     assert!(

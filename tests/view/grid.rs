@@ -44,8 +44,8 @@ fn the_terminal_markdown_and_the_report_have_the_same_grid() {
 
 #[test]
 fn a_cell_has_its_own_limit_if_that_differs() {
-    let summary = view::answer(&with_variants("  lax: {objectives: {room: {utilization: 130%}}}\n"), false);
-    assert_says(grid(&summary), &["room 125% FAIL 63% 125% (limit 130%) 90%", "“lax” overloads web (125%"]);
+    let summary = view::answer(&with_variants("  lax: {objectives: {room: {utilization: 100%}}}\n"), false);
+    assert_says(grid(&summary), &["room 125% FAIL 63% 125% FAIL (limit 100%) 90%", "“lax” overloads web (125%"]);
 }
 
 #[test]

@@ -63,8 +63,8 @@ objectives:
 fn a_utilization_is_inconclusive_if_the_users_who_are_down_would_miss_it() {
     let report = mean_times(PASSIVE);
     assert_eq!(report.objectives[0].verdict, Held::Undecided);
-    let caveat = "if they were served, mail would be at 108% (site prod)";
-    assert_says(&view::answer(&report, false), &[caveat, "--timeline \"site prod\""]);
+    let question = "Must mail have room for all users? It has less load while users are down";
+    assert_says(&view::answer(&report, false), &[question, "yes 108% (site prod) FAIL", "--timeline \"site prod\""]);
 
     let uncovered = mean_times(&PASSIVE.must_replace("after: site", "after: site arb"));
     assert_eq!(uncovered.objectives[0].known_conditions(), []);
@@ -74,10 +74,7 @@ fn a_utilization_is_inconclusive_if_the_users_who_are_down_would_miss_it() {
 fn a_partial_recovery_counts_each_user_once() {
     let report = mean_times(CAMPUS);
     let text = hadr_view::TextStyle::new(false).with_width(200).answer(&report);
-    assert_says(
-        &text,
-        &["9,400 63 min", "The outage lasts indefinitely for 400 users.", "96 GB of guests move", "to esx@colo"],
-    );
+    assert_says(&text, &["9,400 63 min", "of them 400 indefinitely", "96 GB of guests move", "to esx@colo"]);
     let load = report.redistribution.iter().find(|load| load.when == "disaster campus").unwrap();
     assert_eq!(load.moves.iter().find(|moved| moved.from == "san/1").unwrap().users, ["students"]);
     let words = Svg::new(Chart::new(&report, Format::Svg).timeline(None)).words();

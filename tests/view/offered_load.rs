@@ -18,7 +18,7 @@ fn a_refusing_pool_is_shown_above_its_capacity() {
     let report = Study::new(&model).trials(1).run().expect("a report");
     let saved = serde_json::from_str(&serde_json::to_string(&report).expect("JSON")).expect("a result");
     for report in [&report, &saved] {
-        assert_says(&view::answer(report, false), &["web is offered 150%", "too little capacity"]);
+        assert_says(&view::answer(report, false), &["web is offered 150%", "of them 300 5.9 h no capacity left"]);
         assert_says(&hadr_view::failures(report, false), &["75% → 150%"]);
         let designs = view::full(report, false);
         let baseline = designs.lines().find(|line| line.starts_with("  baseline")).expect("a row");

@@ -27,7 +27,7 @@ fn figures(text: &str) -> Vec<String> {
 
 /// The rows of "If this fails", each as one line.
 fn text_rows(report: &Report) -> Vec<String> {
-    table(report).0.iter().map(|row| format!("{} {}", row.cells().join(" "), row.sentences)).collect()
+    table(report).0.iter().map(|row| format!("{} {} {}", row.cells().join(" "), row.of_them, row.sentences)).collect()
 }
 
 fn html_rows(report: &Report) -> Vec<String> {
@@ -40,7 +40,7 @@ fn html_rows(report: &Report) -> Vec<String> {
     for row in table.split("<tr").skip(1).filter(|row| row.contains("data-when")) {
         let text = without_tags(&format!("<tr{row}"));
         match rows.last_mut() {
-            Some(last) if row.contains("class=\"remark\"") => *last += &text,
+            Some(last) if row.contains("class=\"remark\"") || row.contains(">of them<") => *last += &text,
             _ => rows.push(text),
         }
     }

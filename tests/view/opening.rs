@@ -67,8 +67,7 @@ fn a_caveat_stays_beside_its_verdict() {
 #[test]
 fn a_comparison_shows_each_design_against_its_limit() {
     let report = compared(vec![("small".into(), Vec::new(), pool(4)), ("large".into(), Vec::new(), pool(6))]);
-    assert_says(&text(&report), &["FAIL small (4 servers) headroom: web at 100%"]);
-    assert_eq!(bar(&report, "small"), 60.0);
+    assert_says(&text(&report), &["DESIGNS small large limit headroom 100% FAIL 60% 80%"]);
 }
 
 #[test]

@@ -60,7 +60,7 @@ fn a_crowded_result_fits_the_screen() {
 #[test]
 fn many_designs_without_scorecards_fit_the_screen() {
     let text = view::answer(&saved("tests/stored/v0.2/sensitivity.json"), false);
-    assert!(text.contains("VARIANTS") && text.lines().all(|line| length(line) <= 80), "{text}");
+    assert!(text.contains("DESIGNS") && text.lines().all(|line| length(line) <= 80), "{text}");
 }
 
 #[test]

@@ -145,8 +145,8 @@ fn the_timeline_names_the_misses_of_its_failure() {
 #[test]
 fn a_condition_is_stated_without_the_key_that_settles_it() {
     let report = mean_times(include_str!("../fixtures/defaults/deep-check.yaml"));
-    let question = "is assumed to fail with its dependencies; if it does not, recovery typically takes 4 h";
-    assert_says(&hadr::view::answer(&report, false), &[question, "deep: true", "in `services.web`"]);
+    let question = "Does the health check of web test its dependencies?";
+    assert_says(&hadr::view::answer(&report, false), &[question, "no ~4 h", "deep: true", "in services.web"]);
     let words = Svg::new(chart(&report).objectives()).words();
     assert_says(&words, &["is inconclusive", "Open question: whether the health check of web is deep"]);
     assert!(!words.says("services.web") && !words.says("to settle it"), "{words}");

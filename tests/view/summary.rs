@@ -90,7 +90,7 @@ fn assert_has_each_application(report: &hadr::results::Report, text: &str) {
 }
 
 #[test]
-fn variants_take_a_row_each_and_the_advice_is_in_the_full_report() {
+fn variants_take_a_column_each_and_the_advice_is_in_the_full_report() {
     let report = mean_times(
         "{hadr: 1, services: {web: {instances: 2, capacity_each: 80 users, cost_each: $100/year}},
           users: {staff: {count: 100, enter: web}}, objectives: {room: {utilization: 100%}},
@@ -98,14 +98,16 @@ fn variants_take_a_row_each_and_the_advice_is_in_the_full_report() {
           what_if: {three: {services: {web: {instances: 3}}}, busy: {users: {staff: {count: 120}}}}}",
     );
     let text = view::answer(&report, false);
-    let variants = text.split("\n\n").find(|section| section.starts_with("VARIANTS")).expect(&text);
+    let variants = text.split("\n\n").find(|section| section.starts_with("DESIGNS")).expect(&text);
     assert_eq!(variants.matches('$').count(), 3, "{text}");
     assert_says(
         variants,
         &[
-            "FAIL baseline $200",
-            "PASS three $300 meets “room” (63%)",
-            "FAIL busy $200 still misses “room” (150%); overloads web (150%, at capacity for 5.9 h)",
+            "DESIGNS baseline busy three limit",
+            "cost/year $200 $200 $300",
+            "room 125% FAIL 150% FAIL 63% 100%",
+            "verdict FAIL FAIL PASS",
+            "“busy” overloads web (150%, at capacity for 5.9 h).",
         ],
     );
     for moved in ["Cheapest design", "EACH FAILURE", "2 servers"] {

@@ -14,6 +14,8 @@ pub(super) struct Row {
     pub down_for: String,
     pub data_loss: String,
     pub load: String,
+    /// The words of the lines for the users who wait longer.
+    pub of_them: String,
     pub sentences: String,
 }
 
@@ -35,6 +37,9 @@ pub(super) fn table(report: &Report) -> (Vec<Row>, String) {
         let is_note = ["…", "No impact", "Harmful", "The only site", "No objective covers", "Times are"];
         if !notes.is_empty() || is_note.iter().any(|start| line[2..].starts_with(start)) {
             notes += line;
+        } else if line.starts_with("    of them  ") {
+            let row = rows.last_mut().expect("they are part of a row");
+            row.of_them = words(&format!("{} {line}", row.of_them));
         } else if let Some(sentences) = line.strip_prefix("    ") {
             rows.last_mut().expect("sentences follow a row").sentences = sentences.into();
         } else {
@@ -103,7 +108,7 @@ fn no_cell_wraps_at_80_columns_in_any_scenario_or_template() {
 }
 
 #[test]
-fn down_for_is_the_time_of_most_users_and_a_sentence_has_the_others() {
+fn each_count_stands_beside_its_own_time() {
     // Of two servers with room for 1,000 users each, one is left. Its health check takes 26 s, and the repair 4 h.
     let pool = |users: u32| {
         let scenario = format!(
@@ -114,10 +119,41 @@ fn down_for_is_the_time_of_most_users_and_a_sentence_has_the_others() {
     };
     let few_wait = pool(1_200);
     assert_eq!(few_wait.cells()[2..], ["600", "26 s", "", "60% → 120%"]);
-    assert_eq!(few_wait.sentences, "The outage lasts 4 h for 200 users. The other servers have too little capacity.");
+    assert_eq!([few_wait.of_them, few_wait.sentences], ["of them 200 4 h no capacity left", ""]);
     let most_wait = pool(1_800);
-    assert_eq!(most_wait.cells()[2..], ["900", "4 h", "", "90% → 180%"]);
-    assert_says(&most_wait.sentences, &["The outage lasts 26 s for 100 users."]);
+    assert_eq!(most_wait.cells()[2..], ["900", "26 s", "", "90% → 180%"]);
+    assert_eq!(most_wait.of_them, "of them 800 4 h no capacity left");
+}
+
+#[test]
+fn the_rate_of_equal_sites_stands_beside_a_name_for_them_all() {
+    // Forty sites that each fail once in 80 years fail once in 2.
+    let scenario = "{hadr: 1, places: {hq: {}, branch: {count: 40, mtbf: 80 years, mttr: 1 h}},
+        services: {till: {in_each: branch}}, users: {shop: {in_each: branch, count: 3, enter: till}}}";
+    let (rows, _) = table(&run_with(scenario, &[]));
+    let branch = rows.iter().find(|row| row.name.ends_with("any branch (of 40)")).unwrap_or_else(|| panic!("{rows:?}"));
+    assert_eq!(branch.how_often, "1 in 2 years");
+}
+
+#[test]
+fn a_harmful_incident_has_a_row_however_many_failures_are_worse() {
+    let names = Vec::from_iter((1..=8).map(|number| format!("s{number}")));
+    let services: String = (1..=8).map(|number| format!("  s{number}: {{mttr: {} h}}\n", 1 << number)).collect();
+    let scenario = format!(
+        "hadr: 1\nservices:\n  web: {{instances: 2, capacity_each: 100 users, needs: {names:?}}}\n{services}\
+         users: {{staff: {{count: 10, enter: web}}}}\nobjectives: {{headroom: {{utilization: 80%}}}}\n\
+         incidents: {{bad deploy: {{crash: web, for: 20 min}}}}"
+    );
+    assert_eq!(row(&run_with(&scenario, &[]), "“bad deploy”").down_for, "20 min");
+}
+
+#[test]
+fn half_an_hour_beyond_a_day_is_not_rounded_away() {
+    // The last complete backup began a day and 30 min before the disaster.
+    let scenario = "{hadr: 1, places: [a, b], users: {staff: {count: 5, enter: db}},
+        services: {db: {in: a, backups: {daily: {every: 24 h, duration: 30 min, in: b}}, restore: {to: b, duration: 1 h}}},
+        objectives: {kept: {rpo: 25 h, after: disaster}}}";
+    assert_says(&view::answer(&run_with(scenario, &[]), false), &["≤ 24.5 h", "PASS kept data loss 24.5 h 25 h"]);
 }
 
 #[test]
@@ -234,15 +270,17 @@ fn an_incident_keeps_its_row_unless_it_repeats_one() {
 }
 
 #[test]
-fn the_longest_failover_has_its_terms_without_an_objective() {
+fn the_first_row_has_its_terms_without_an_objective() {
     let scenario = "{hadr: 1, users: {staff: {count: 100, enter: sql}}, services: {share: {}, sql: {instances: 2,
         failover: {like: sql-mirroring, witness: share, promotion: 20 s}}}}";
     let report = run_with(scenario, &[]);
-    let sentence =
-        "The longest failover, after primary sql/1 fails, takes 31 s: 11 s detection (default) + 20 s promotion.";
+    let sentence = "In the first row, recovery takes 31 s: 11 s detection (default) + 20 s promotion.";
     assert_says(&view::markdown(&report), &[sentence]);
     let summary = view::answer(&report, false);
-    assert_says(&summary, &[sentence, "NOT FROM YOUR FILE 11 s detection, from", "(services.sql.failover.detect)"]);
+    assert_says(&summary, &[sentence]);
+    // A default is listed with its key once it makes up most of the outage.
+    let quick = view::answer(&run_with(scenario, &["services.sql.failover.promotion=5 s"]), false);
+    assert_says(&quick, &["NOT FROM YOUR FILE 11 s detection, from", "(services.sql.failover.detect)"]);
 
     let judged = run_with(scenario, &["objectives={back: {rto: 1 min}}"]);
     assert_eq!(view::answer(&judged, false).matches("20 s promotion").count(), 1, "the objective has the same terms");

@@ -19,9 +19,13 @@ fn assert_condition(text: &str, kind: &str, hours: Option<f64>, settling: &[&str
     if let Some(hours) = hours {
         assert_near!(conditions(&report)[0]["otherwise"]["value"].as_f64().unwrap(), hours * HOUR, Relative(0.02));
     }
-    let clause = report.objectives[0].conditions.as_deref().unwrap()[0].text.clone();
-    assert_says(report.objectives[0].note.as_ref().unwrap(), &[&clause]);
-    assert_says(&summary(&report), &["INCONCLUSIVE: 0 of 1 objective met, 1 inconclusive; open: ", &clause]);
+    let condition = &report.objectives[0].known_conditions()[0];
+    assert_says(report.objectives[0].note.as_ref().unwrap(), &[&condition.text]);
+    let question = condition.question.as_ref().expect("it is put as a question");
+    assert_says(&summary(&report), &["INCONCLUSIVE: 0 of 1 objective met, 1 inconclusive; open: ", question]);
+    for line in condition.answers.iter().filter_map(|answer| answer.paste.as_ref()) {
+        assert_says(&summary(&report), &[&line.text, &line.within]);
+    }
     assert!(hadr_results::from_json(&hadr_results::to_json(&report)).unwrap() == report);
     for setting in settling {
         assert_eq!(field(&judge(text, &[setting]), "kind"), [""; 0], "{setting}");

@@ -31,14 +31,9 @@ fn a_member_that_is_replaced_without_detection_says_so() {
     assert!(report.occurrence("instance primary/1").omits_detection);
     assert!(!report.occurrence("instance secondary/1").omits_detection);
     let run = |options: &str| hadr(&format!("run tests/fixtures/consistency/single-members.yaml {options}")).stdout;
-    assert_says(
-        &run(""),
-        &["The time to detect it is not counted.", "It may miss “back” (0 s)", "No impact: secondary."],
-    );
-    assert_says(
-        &run("-P objectives.back.rto=1min"),
-        &["No impact, but detection is not counted: primary. No impact: secondary."],
-    );
+    assert_says(&run(""), &["The time to detect it is not counted.", "It may miss “back” (0 s)"]);
+    assert_says(&run("--full"), &["No impact: secondary."]);
+    assert_says(&run("-P objectives.back.rto=1min"), &["No impact, but detection is not counted: primary."]);
     assert_says(&run("--assumed"), &["services.primary.health_check.", "noticed_after: 0 s"]);
 }
 
