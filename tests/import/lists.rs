@@ -108,10 +108,9 @@ fn a_list_gives_the_results_of_its_scenario_without_its_lines() {
 }
 
 #[test]
-fn a_list_that_needs_options_gets_the_command_that_imports_it() {
+fn a_list_that_cannot_be_read_is_told_the_options_that_help() {
     let folder = temp_dir();
-    fs::write(folder.path().join("a.csv"), "What,Back within\nerp,4 h").unwrap();
-    let errors = hadr_in(folder.path(), "run a.csv").exits(3).stderr;
-    assert_says(&errors, &["hadr import a.csv --column", "-o plan.yaml"]);
-    assert_omits(&errors, &["not a scenario"]);
+    std::fs::write(folder.path().join("a.csv"), "What,Floor\nerp,4").unwrap();
+    let refusal = hadr_in(folder.path(), "run a.csv").exits(3).stderr;
+    assert_says(&refusal, &["the headers are `What`, `Floor`", "--column name=", "use `hadr serve`"]);
 }

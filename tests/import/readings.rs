@@ -374,6 +374,9 @@ fn an_unknown_word_about_backups_leaves_their_stated_interval_certain() {
         ("pg_dump,Every 6 hours", Red),
         ("Acme snapshot every 6 h,", Red),
         (",Daily at 02:00 UTC", Red),
+        (",Quotidienne à 2h", Red),
+        (",Semanal (domingo)", Red),
+        (",Weekly snapshots", Red),
         (",Daily at 02:00 and 14:00", Amber),
         (",Several times daily", Amber),
         ("Backup + Acme,Daily", Amber),
@@ -403,4 +406,23 @@ fn an_answer_about_an_unknown_value_holds_only_for_its_rows() {
     let mut options = Options::default();
     options.values = vec![("needs".into(), "TBD @ Payments".into(), "HR".into())];
     assert_entry(&import(&later, &options), "Payments", &["needs: [HR]"]);
+}
+
+/// `api` was back after 55 min, which may include the 25 min of `db`.
+#[test]
+fn the_step_does_not_add_the_dependencies_to_a_test_that_may_include_them() {
+    let state = |api: &str| {
+        let list = format!("Component,RTO,Measured RTO,Needs\ndb,30 min,25 min,\napi,{api},db");
+        Results::of(&confirmed(&list)).get("api").state
+    };
+    assert_eq!([state("1 h,55 min"), state("30 min,10 min")], [Amber, Red]);
+}
+
+#[test]
+fn a_list_without_a_known_header_outranks_the_log_of_its_tests() {
+    let list = "Thing,Class,Time needed to restore\nerp,A,1 h\ncrm,A,1 h\nhr,B,1 h";
+    let log = "Date,Activity,Recovery time,Status\n2026-01-10,hr,30 h,Failed\n2025-01-10,hr,3 h,Passed";
+    let text = page(&[("Klassen", "Klasse,RTO\nA,4 h\nB,24 h"), ("Activities", list), ("Exercise log", log)]);
+    let results = Results::of(&confirm(&[("p.md", text.as_bytes())], Options::default()));
+    assert_eq!((results.0.len(), with_state(&results, Red)), (3, BTreeSet::from(["hr"])));
 }

@@ -70,6 +70,12 @@ pub(super) fn read(
         if one.protection == Some(Protection::None) && !one.sites.has_recovery_site {
             one.suspects.retain(|suspect| suspect.role != Role::RecoverySite);
         }
+        // An unknown word may say that the backups leave the site after all.
+        if !one.sites.has_offsite_backups {
+            let of_copies =
+                one.suspects.iter_mut().filter(|suspect| suspect.role.is_of_copies() && !suspect.is_proposed);
+            of_copies.for_each(|suspect| suspect.is_favorable = false);
+        }
         one.suspects.retain(|suspect| !(choices.settle(suspect) || survives && suspect.role.is_of_recovery()));
     }
     applications

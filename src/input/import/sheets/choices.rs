@@ -73,7 +73,10 @@ impl<'o> Choices<'o> {
 
     /// Whether any choice has this name of a column.
     pub(super) fn mentions(&self, name: &str) -> bool {
-        self.chooses(&[name.to_owned()], 0) || self.options.ignored.contains(&label(name))
+        self.chooses(&[name.to_owned()], 0)
+            || self.options.ignored.contains(&label(name))
+            // The answer about a column of measured times names its header.
+            || [Role::TestRecovery, Role::TestLoss].into_iter().any(|role| self.meaning(role, name).is_some())
     }
 
     pub(super) fn ignores(&self, header: &[String], column: usize) -> bool {

@@ -65,6 +65,8 @@ pub(super) fn clauses(text: &str, subject: Option<Method>) -> Vec<Clause> {
                 last.method = method.or(last.method);
                 last.terms.extend(part.terms);
                 last.periods.extend(part.periods);
+                // `Weekly (Sunday)` states its period twice.
+                last.periods.dedup();
                 last.times.extend(part.times);
             }
         }

@@ -5,7 +5,8 @@ use super::names::key;
 use super::phrases::{Phrase, has_capital_m, longest};
 use super::protections::{Meaning, is_name, is_single_part, proposal};
 use super::roles::Role;
-use super::sheet::Sheet;
+use super::sheet::{Row, Sheet};
+use super::vocabulary::stems::Stem;
 use hadr_core::spelling::folded;
 use std::collections::{HashMap, HashSet};
 
@@ -54,12 +55,24 @@ pub(super) fn clear_unclear(sheets: &mut [Sheet]) {
                 let reading = if kept.is_empty() { "empty" } else { &format!("a {kept}") };
                 let mut suspect = sheet.suspect(row, role, &format!("is unclear, and counts as {reading}"));
                 // Whatever `Acme every 6 h` copies, that copy can be 6 h old.
-                suspect.is_favorable = every.is_some() && phrase.periods.len() == 1 && is_single_part(text);
+                let has_own_period = every.is_some() && phrase.periods.len() == 1;
+                let has_stated_age = has_own_period || role == Role::Protection && has_age_in_other_cell(sheet, row);
+                suspect.is_favorable = has_stated_age && !is_disputed && is_single_part(text);
                 sheet.rows[position].set(column, &kept);
                 sheet.rows[position].suspects.push(suspect);
             }
         }
     }
+}
+
+/// Whether the interval in a row is the age of its copy, whatever its protection means. That holds if the protections
+/// are kinds of backup, as under `Backup type`, or if the interval may also be a lag.
+fn has_age_in_other_cell(sheet: &Sheet, row: &Row) -> bool {
+    let names_backups = sheet.heading(Role::Protection).is_some_and(|heading| {
+        heading.stems.has(Stem::Backup) && !heading.stems.has_any(&[Stem::Replica, Stem::Secondary, Stem::Recovery])
+    });
+    (names_backups || sheet.columns.has_variant(Role::BackupInterval))
+        && sheet.cell(row, Role::BackupInterval).is_some()
 }
 
 /// Returns the keys of the applications whose rows describe their protection differently. There are none if most cells

@@ -8,6 +8,7 @@ use super::choices::Choices;
 use super::guesses::GUESSED_DELAY;
 use super::heading::Heading;
 use super::protections::Protection;
+use super::ranges::recovery_times;
 use super::roles::Role;
 use super::suspects::Suspect;
 use super::vocabulary::cells::{FAIL_MARKS, PASS_MARKS, TEST_RESULTS, TestResult};
@@ -141,6 +142,30 @@ pub(super) fn remove_waits(applications: &mut [Application]) {
         let start = waits.map(|wait| wait.0).filter(|wait| *wait <= end.0).fold(0.0, f64::max);
         one.is_work_derived = one.recovery.is_none_or(|stated| stated.0 < end.0 - start);
         set_work(one, Span(end.0 - start));
+    }
+}
+
+/// Keeps the step that confirms the reading from answering what the measured times count, if the answer would make an
+/// application late although it passed its test, and that test lasted long enough to include its dependencies.
+pub(super) fn doubt_clock(applications: &mut [Application]) {
+    // A test that ended before that of a dependency shows that the times count only the work.
+    let ends_first = |one: &Application| {
+        let mut needs = one.needs.iter().map(|need| &applications[*need]);
+        one.tested_recovery.is_some() && needs.any(|need| need.tested_recovery > one.tested_recovery)
+    };
+    if applications.iter().any(ends_first) {
+        return;
+    }
+    let times = recovery_times(applications, |range| range.lower);
+    let may_count_twice = |(one, time): (&Application, &f64)| {
+        let Some((measured, rto)) = one.tested_recovery.zip(one.rto) else { return false };
+        let mut of_needs = one.needs.iter().filter_map(|need| applications[*need].recovery);
+        measured.0 <= rto.0 && *time > rto.0 && of_needs.all(|work| work.0 <= measured.0)
+    };
+    if applications.iter().zip(&times).any(may_count_twice) {
+        for suspect in applications.iter_mut().flat_map(|one| &mut one.suspects) {
+            suspect.is_proposed &= suspect.role != Role::TestRecovery;
+        }
     }
 }
 

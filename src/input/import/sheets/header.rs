@@ -35,7 +35,7 @@ pub(super) enum Sign {
     Target,
     /// It has a target, although its table begins with tiers.
     TiersAndTarget,
-    /// It need have no role, if its table has a column of distinct names and one of times.
+    /// It need have no role, if its table has a column of distinct names, and one of times or of other details.
     Cells,
 }
 
@@ -111,7 +111,7 @@ impl<'t> Finder<'t, '_> {
 
     fn by_cells(&self) -> Option<Header<'t>> {
         let header = self.with_cells(HeaderRows::single(widest_row(self.file)?), true)?;
-        (header.columns.has_target() || !header.columns.asked.is_empty()).then_some(header)
+        (header.columns.roles().any(Role::is_detail) || !header.columns.asked.is_empty()).then_some(header)
     }
 
     /// Returns the row that `score` prefers, without the headers of a table of tiers. Returns `None` if it accepts
@@ -153,7 +153,7 @@ impl<'t> Finder<'t, '_> {
         let mut columns = reading::read(&table, named, &Context::default(), self.choices);
         columns.retain(|role, _| !role.is_supplement());
         let names = columns.first(Role::Name)?;
-        if needs_distinct_names && table.repeats(names) {
+        if !table.has_rows() || needs_distinct_names && table.repeats(names) {
             return None;
         }
         Some(self.header(rows, columns))

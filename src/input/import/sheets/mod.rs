@@ -138,6 +138,7 @@ pub(super) fn import(
     evidence::remove_waits(&mut applications);
     let tier_targets = tier_targets::entry(sheets, &applications);
     ranges::relax(&mut applications);
+    evidence::doubt_clock(&mut applications);
     let values = meanings::values(sheets, &applications, choices);
     meanings::check(sheets, &values, choices, &mut warnings)?;
     notes.extend(meanings::describe(&values, choices.hints, &mut warnings));

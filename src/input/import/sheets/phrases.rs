@@ -65,6 +65,7 @@ impl Phrase {
             && !is_monthly
         {
             self.periods.push(Span(gap as f64 * DAY));
+            self.periods.dedup();
             self.words.retain(|word| {
                 !DAYS.has(word) && !matches!(TIME_WORDS.get(word), Some(TimeWord::Every | TimeWord::Link))
             });
@@ -88,7 +89,10 @@ pub(super) fn without_time_of_day(text: &str) -> Cow<'_, str> {
     const DELIMITERS: [char; 4] = [' ', '(', ')', ','];
     let pieces = Vec::from_iter(text.split_inclusive(DELIMITERS));
     let words = Vec::from_iter(pieces.iter().map(|piece| piece.trim_end_matches(DELIMITERS)));
-    let is_clock = |at: &usize| is_time_of_day(words[*at], words.get(at + 1).copied().unwrap_or_default());
+    let is_clock = |at: &usize| {
+        let follows_at = words[..*at].last().is_some_and(|word| time_word(word) == Some(TimeWord::Clock));
+        is_time_of_day(words[*at], words.get(at + 1).copied().unwrap_or_default()) || follows_at && is_hour(words[*at])
+    };
     let [clock] = Vec::from_iter((0..words.len()).filter(is_clock))[..] else { return text.into() };
     if !Phrase::read(text).periods.iter().any(|period| period.0 >= DAY) {
         return text.into();
@@ -107,6 +111,12 @@ fn is_time_of_day(word: &str, next: &str) -> bool {
     let fields = Vec::from_iter(digits.split(':'));
     let is_marked = is_half_day(suffix) || suffix.is_empty() && (fields.len() == 2 || is_half_day(next));
     is_marked && fields.len() <= 2 && fields.iter().all(|field| field.parse::<u8>().is_ok())
+}
+
+/// Whether a word is an hour such as `2`, `2h` or `02h30`.
+fn is_hour(word: &str) -> bool {
+    let (hours, minutes) = word.split_once('h').unwrap_or((word, ""));
+    hours.parse().is_ok_and(|hours: u8| hours < 24) && minutes.chars().all(|digit| digit.is_ascii_digit())
 }
 
 fn is_half_day(word: &str) -> bool {

@@ -77,8 +77,7 @@ impl<'a> Questions<'a> {
             }
             for suspect in &one.suspects {
                 let path = match suspect.role {
-                    // No miss rests on the lower end of a range.
-                    _ if suspect.range_cell.is_some() && suspect.is_favorable => continue,
+                    _ if suspect.is_favorable => continue,
                     Role::Recovery if one.restore.is_some() => "restore.duration",
                     Role::Recovery | Role::Failover if one.has_failover() && one.recovery.is_some() => {
                         "failover.promotion.duration"

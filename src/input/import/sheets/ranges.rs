@@ -101,7 +101,7 @@ fn range_of_work(one: &Application) -> Option<Range> {
 
 /// Returns the stated work of each application, together with that of its slowest chain of dependencies. `time_of` says
 /// how long the work in a range takes.
-fn recovery_times(applications: &[Application], time_of: fn(Range) -> Span) -> Vec<f64> {
+pub(super) fn recovery_times(applications: &[Application], time_of: fn(Range) -> Span) -> Vec<f64> {
     let needs: Vec<Vec<u32>> =
         Vec::from_iter(applications.iter().map(|one| one.needs.iter().map(|need| *need as u32).collect()));
     let mut times = vec![0.0; applications.len()];

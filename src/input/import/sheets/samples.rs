@@ -16,6 +16,7 @@ use super::values::Cell;
 use super::vocabulary::cells::TestResult;
 use super::vocabulary::stems::Stem;
 use super::{dependencies, tiers};
+use crate::cells::dates::is_time as is_date;
 use crate::tabular::{cell, has_digit};
 use std::collections::HashSet;
 
@@ -210,6 +211,9 @@ impl<'t> Samples<'t> {
         if stems.has(Stem::Date) {
             let is_of_test = self.is_log || self.has_measurements && stems.has_only(&[Stem::Date, Stem::Filler]);
             return (is_of_test && sample.fits(Role::TestDate, self.context)).then_some(Role::TestDate);
+        }
+        if stems.has(Stem::Test) && stems.has_only(&[Stem::Test, Stem::Filler]) && sample.most(is_date) {
+            return Some(Role::TestDate);
         }
         if stems.has(Stem::Frequency) {
             // Any further word, as in `Patch frequency`, says that something else is repeated.

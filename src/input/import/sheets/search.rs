@@ -206,6 +206,10 @@ impl Search<'_> {
         let may_be_nameless = self.is_only_input || calls.is_empty();
         if may_be_nameless && rivals.iter().all(related::is_log_of_tests) {
             let mut nameless = self.headers(document, Sign::Target);
+            if nameless.is_empty() && self.is_only_input && calls.is_empty() {
+                nameless = self.headers(document, Sign::Cells);
+                nameless.retain(|list| !related::is_log_of_tests(list));
+            }
             nameless.retain(|list| rivals.iter().chain(&calls).all(|other| self.can_join(other, list)));
             if !nameless.is_empty() {
                 rivals = nameless;

@@ -11,7 +11,7 @@ use super::sheet::{Row, Sheet};
 use super::sites::Geography;
 use super::tidy::tidy;
 use super::unread::Unread;
-use super::{applications, dependencies, meanings};
+use super::{applications, dependencies, evidence, meanings, ranges};
 use crate::import::Options;
 use crate::import::hints::PAGE;
 use crate::import::warnings::Warnings;
@@ -87,6 +87,9 @@ fn values(sheets: &[Sheet], choices: &Choices) -> (Vec<meanings::Value>, Vec<Str
     let mut applications = applications::read(sheets, &geography, choices, &mut Warnings::default());
     // The import itself reports a wrong meaning.
     _ = dependencies::connect_applications(sheets, &mut applications, choices, &mut Warnings::default());
+    evidence::remove_waits(&mut applications);
+    ranges::relax(&mut applications);
+    evidence::doubt_clock(&mut applications);
     let values = meanings::values(sheets, &applications, choices);
     (values, applications.iter().map(|one| one.label().into()).collect())
 }

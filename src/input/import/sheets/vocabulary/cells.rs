@@ -49,10 +49,15 @@ pub(in crate::import::sheets) static TIMES: Vocabulary<TimeInWords> = Vocabulary
     (
         TimeInWords::NearlyZero,
         "nearzero, near0, immediate, immediately, instant, realtime, nearrealtime, continuous, continuously, \
-        synchronous, kontinuierlich, continu, continue, encontinu, continuo, continua",
+        synchronous, kontinuierlich, continu, continue, encontinu, tempsréel, tiemporeal, temporeale, echtzeit, \
+        continuo, continua",
     ),
     (TimeInWords::HalfDay, "halfday, halfaday"),
-    (TimeInWords::NotMeasured, "nottested, notyettested, nevertested, untested, notmeasured, notknown"),
+    (
+        TimeInWords::NotMeasured,
+        "nottested, notyettested, nevertested, untested, notmeasured, notknown, nichtgetestet, nichtgemessen, \
+        nonmesuré, nontesté, noprobado, nomedido, nontestato",
+    ),
     (
         TimeInWords::NoTarget,
         "besteffort, bestefforts, notarget, notdefined, undefined, notrequired, notset, asneeded, deferred",
@@ -117,13 +122,13 @@ pub(in crate::import::sheets) static DAYS: Vocabulary<&[usize]> = Vocabulary::ne
         arbeitstäglich",
     ),
     (&[5, 6], "weekend, weekends"),
-    (&[0], "mon, monday, mondays"),
-    (&[1], "tue, tues, tuesday, tuesdays"),
-    (&[2], "wed, weds, wednesday, wednesdays"),
-    (&[3], "thu, thur, thurs, thursday, thursdays"),
-    (&[4], "fri, friday, fridays"),
-    (&[5], "sat, saturday, saturdays"),
-    (&[6], "sun, sunday, sundays"),
+    (&[0], "mon, monday, mondays, montag, montags, lundi, lunes, lunedì"),
+    (&[1], "tue, tues, tuesday, tuesdays, dienstag, dienstags, mardi, martes, martedì"),
+    (&[2], "wed, weds, wednesday, wednesdays, mittwoch, mittwochs, mercredi, miércoles, mercoledì"),
+    (&[3], "thu, thur, thurs, thursday, thursdays, donnerstag, donnerstags, jeudi, jueves, giovedì"),
+    (&[4], "fri, friday, fridays, freitag, freitags, vendredi, viernes, venerdì"),
+    (&[5], "sat, saturday, saturdays, samstag, samstags, samedi, sábado, sabato"),
+    (&[6], "sun, sunday, sundays, sonntag, sonntags, dimanche, domingo, domenica"),
 ]);
 
 /// With their words joined. Roman numerals and letters count from 1.

@@ -123,8 +123,8 @@ static TERMS: Vocabulary<Term> = Vocabulary::new(&[
     (Archive, "archive, archives, archiving, archived"),
     (
         Continuous,
-        "continuous, continuously, real time, realtime, kontinuierlich, continu, continue, en continu, continuo, \
-        continua",
+        "continuous, continuously, real time, realtime, kontinuierlich, continu, continue, en continu, temps réel, \
+        tiempo real, tempo reale, echtzeit, continuo, continua",
     ),
     (Asynchronous, "async, asynchronous, asynchronously, asynchron, asynchrone, asíncrona, asincrona"),
     (Synchronous, "synchronous, synchronously, synchron, synchrone, síncrona, sincrona"),
@@ -170,7 +170,7 @@ static TERMS: Vocabulary<Term> = Vocabulary::new(&[
     (Automatic, "automatic, automated, auto"),
     (Storage, "san, storage"),
     (Test, "test, tests, tested, measured"),
-    (Bound, "max, maximum"),
+    (Bound, "max, maximum, last, latest"),
     (Repeated, "several, multiple, many, times, intra, throughout, during, mehrmals, mehrfach, plusieurs, varias, più"),
     (All, "both, all"),
     (Only, "only"),

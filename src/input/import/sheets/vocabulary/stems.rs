@@ -75,7 +75,8 @@ static STEMS: Vocabulary<Stem> = Vocabulary::new(&[
     (
         Adjective,
         "it, business, critical, key, core, main, primary, technical, information, technology, infrastructure, \
-        configuration, data, mission, metier, critico, critique, kritische, kritischer, negocio, or, du, del, della",
+        configuration, data, mission, prioritised, prioritized, metier, critico, critique, kritische, kritischer, \
+        negocio, or, du, del, della",
     ),
     (Id, "id, ref, code, identif-, kennung"),
     (
@@ -119,7 +120,7 @@ static STEMS: Vocabulary<Stem> = Vocabulary::new(&[
         Test,
         "test-, actual-, achieved, attained, measured, observed, drill-, exercise-, rta, ist, gemessen-, ubung-, \
         mesure-, reel, reelle, essai-, exercice-, medid-, real, prueba-, simulacro-, misurat-, effettiv-, prova, \
-        demonstrated, erreicht-, tatsachlich-, constate-, obtenu-, alcanzad-, obtenid-, lograd-, raggiunt-",
+        demonstrated, getestet, erreicht-, tatsachlich-, constate-, obtenu-, alcanzad-, obtenid-, lograd-, raggiunt-",
     ),
     (Date, "date, last, when, datum, letzt-, dernier-, fecha, ultim-"),
     (
@@ -132,7 +133,11 @@ static STEMS: Vocabulary<Stem> = Vocabulary::new(&[
         "method-, strateg-, solution-, approach, protect-, resilien-, mechanism-, pattern, konzept, verfahren, \
         losung, absicherung, estrategia-, metod-, solucion-, protecci-, soluzion-, protezion-",
     ),
-    (Backup, "backup-, tape, tapes, sicherung-, sauvegard-, respaldo-, cinta, cintas, nastro, salvatagg-"),
+    (
+        Backup,
+        "backup-, tape, tapes, band, bande, bandes, sicherung-, sauvegard-, respaldo-, cinta, cintas, nastro, \
+        salvatagg-",
+    ),
     (Duplicate, "copy, copies, copied, kopie, copie, copia, copias"),
     (Replica, "replica-, replika-, replique-, mirror-, spiegel-, georedundan-, geo"),
     (Snapshot, "snapshot-, dump-, export-, sync, synchronis-, synchroniz-"),
