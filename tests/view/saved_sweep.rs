@@ -7,6 +7,7 @@ use hadr::live::Workspace;
 use serde_json::Value;
 
 const FIRST_DESIGN: &str = "web instances = 3";
+const ON_A_SLIDE: &str = "design: 3 web servers";
 
 fn answer(route: &str) -> Value {
     let body = Workspace::of_result("sweep.json", &sizes()).answer(route, "").render().body;
@@ -29,9 +30,9 @@ fn the_sweep_comes_first_and_each_chart_of_one_design_names_it() {
         let kind = chart["kind"].as_str().expect("a kind");
         let words = Svg(chart["svg"].as_str().expect("a picture").into()).words();
         if ["sweep", "designs", "cost", "availability"].contains(&kind) {
-            assert_omits(&words, &[FIRST_DESIGN]);
+            assert_omits(&words.to_lowercase(), &[ON_A_SLIDE]);
         } else {
-            assert_says(&words, &[FIRST_DESIGN]);
+            assert_says(&words.to_lowercase(), &[ON_A_SLIDE]);
             of_one_design.push(kind);
         }
     }

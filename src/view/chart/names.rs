@@ -1,5 +1,6 @@
 //! Names for a reader who does not have the scenario: `Porto's front ends` for `front-end@porto`.
 
+use crate::designs::sweep::swept_values_as;
 use crate::format::terms::{self, capitalized};
 use hadr_core::phrase::joined;
 use hadr_core::spelling::{Piece, pieces};
@@ -98,6 +99,12 @@ pub(super) fn setting(topology: Option<&Topology>, path: &str, value: &str) -> S
         ["people", "team", "count"] => format!("a team of {value}"),
         _ => format!("{} {}", parameter(path), terms::with_space_before_unit(value)),
     }
+}
+
+/// `design: 5 web servers`, for the one design of a sweep that a report describes.
+pub(super) fn swept_design(report: &Report) -> Option<String> {
+    let words = |path: &str, value: &str| report.titled(&setting(report.topology.as_ref(), path, value));
+    swept_values_as(report, &words).map(|values| format!("design: {values}"))
 }
 
 fn is_word(text: &str) -> bool {

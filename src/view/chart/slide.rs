@@ -4,10 +4,10 @@
 use super::Format;
 use super::canvas::{Canvas, SLIDE, font};
 use super::letters::{INK, Letters, SOFT, words};
+use super::names::swept_design;
 use super::palette::{self, OCHER};
 use super::paper::{At, Paper};
-use crate::designs::sweep::swept_values;
-use crate::format::terms;
+use crate::format::terms::{self, capitalized};
 use hadr_core::phrase::{one_line, plural, some_of};
 use hadr_results::estate::{questions, requirements, unread_counts};
 use hadr_results::{Held, Report};
@@ -135,7 +135,7 @@ impl Slide {
             title,
             subtitle: parts.into_iter().flatten().filter(|part| !part.is_empty()).map(one_line).collect(),
             design: Some(one_line(&report.title)).filter(|title| !title.is_empty()),
-            swept_values: swept_values(report).map(|values| one_line(&values)),
+            swept_values: swept_design(report).map(|values| one_line(&capitalized(&values))),
             source: "simulation".into(),
             cautions: Vec::from_iter(terms::overrides(report)),
             noun: "row",

@@ -13,12 +13,16 @@ const FIRST_COLUMN: &str = "VALUE";
 /// Names the design of a sweep that a report describes, which is its first: `web instances = 2`.
 #[cfg(feature = "charts")]
 pub(crate) fn swept_values(report: &Report) -> Option<String> {
+    swept_values_as(report, &|path, value| format!("{} = {value}", report.titled(&terms::parameter(path))))
+}
+
+/// Works like [`swept_values`], with the caller's words for each path and its value.
+pub(crate) fn swept_values_as(report: &Report, words: &dyn Fn(&str, &str) -> String) -> Option<String> {
     let comparison = report.comparison.as_ref()?;
     let swept = comparison.varies();
     let design = comparison.designs.first()?;
     let settings = design.settings.iter().filter(|(path, _)| swept.contains(&path.as_str()));
-    let values: Vec<String> =
-        settings.map(|(path, value)| format!("{} = {value}", report.titled(&terms::parameter(path)))).collect();
+    let values: Vec<String> = settings.map(|(path, value)| words(path, value)).collect();
     (!values.is_empty()).then(|| values.join(", "))
 }
 

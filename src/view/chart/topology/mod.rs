@@ -20,7 +20,7 @@ mod tile;
 use super::Format;
 use super::paper::{At, Paper};
 use super::request::Chart;
-use crate::designs::sweep::swept_values;
+use crate::chart::names::swept_design;
 use crate::format::terms;
 use crate::topology::needs::narrowed_to;
 use crate::topology::scene::{Scene, TopologyError};
@@ -67,7 +67,7 @@ pub fn topology(report: &Report, when: Option<&str>, format: Format) -> Result<V
 fn title(report: &Report) -> String {
     let mut title = report.title.clone();
     title.extend(report.variant.as_ref().map(|name| format!(" | variant: {name}")));
-    title.extend(swept_values(report).map(|values| format!(" | {values}")));
+    title.extend(swept_design(report).map(|values| format!(" | {values}")));
     title
 }
 
