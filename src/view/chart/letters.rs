@@ -208,7 +208,7 @@ pub(super) fn words(text: &str) -> usize {
 }
 
 /// The words of a text, in which a number and its unit of time are one.
-fn unbreakable(text: &str) -> Vec<String> {
+pub(super) fn unbreakable(text: &str) -> Vec<String> {
     let mut words: Vec<String> = Vec::new();
     for word in text.split_whitespace() {
         let is_unit = ["ms", "s", "min", "h", "days"].contains(&word.trim_end_matches(|c: char| !c.is_alphanumeric()));

@@ -5,7 +5,7 @@
 
 use super::frame::{Frame, Placement};
 use super::theme::fill;
-use crate::chart::letters::Letters;
+use crate::chart::letters::{Letters, unbreakable};
 use crate::chart::shape::{At, Shape};
 use hadr_core::phrase::truncate;
 use quick_xml::escape::escape;
@@ -93,7 +93,7 @@ impl Label<'_> {
                 placement.font_size(size),
                 u8::from(bold),
                 fill(color),
-                escape(joined(lines))
+                escape(paragraph(lines))
             );
         }
         format!(
@@ -178,4 +178,13 @@ impl Label<'_> {
 
 fn joined(lines: &[Line]) -> String {
     Vec::from_iter(lines.iter().map(|line| line.text)).join(" ")
+}
+
+/// A text box wraps in its own font, so no-break spaces keep each number with its unit.
+fn paragraph(lines: &[Line]) -> String {
+    let text = joined(lines);
+    if lines.len() == 1 {
+        return text;
+    }
+    Vec::from_iter(unbreakable(&text).iter().map(|word| word.replace(' ', "\u{a0}"))).join(" ")
 }
