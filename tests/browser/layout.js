@@ -80,6 +80,17 @@ test("on a phone, the status is whole, and an event takes few lines", () =>
     PHONE,
   ));
 
+test("on a phone, the grid has all designs within the screen", () =>
+  withPage(
+    FLAGSHIP,
+    async (page) => {
+      assert.deepEqual(await cutTexts(page.locator("#answer .table")), []);
+      const verdict = page.locator("#answer tr", { hasText: "verdict" }).locator("td").nth(3);
+      assert.match(await verdict.evaluate((cell) => getComputedStyle(cell, "::before").content), /no pairing/);
+    },
+    PHONE,
+  ));
+
 test("in print, every table fits the paper, and no figure of a design is broken", () =>
   withPage(
     FLAGSHIP,
@@ -87,7 +98,7 @@ test("in print, every table fits the paper, and no figure of a design is broken"
       await page.emulateMedia({ media: "print" });
       // A browser would shrink all pages for one table that is too wide.
       assert.deepEqual(await cutTexts(page.locator(".table:visible")), []);
-      const figures = page.locator(":is(#designs, #answer) td.figure", { hasText: /^\W*[\d.]+ (s|min|h)\W*$/ });
+      const figures = page.locator(":is(#designs, #answer) td", { hasText: /^\W*[\d.]+ (s|min|h)\W*(FAIL)?$/ });
       assert.ok((await figures.filter({ hasText: "▲" }).count()) > 0);
       assert.deepEqual(new Set(await lineCounts(figures)), new Set([1]));
     },

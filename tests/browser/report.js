@@ -82,7 +82,7 @@ pageTest("the report opens on the table and the chart, under one header", FLAGSH
 });
 
 pageTest("tables are folded, and open without a script", "two-sites", { javaScriptEnabled: false }, async (page) => {
-  assert.deepEqual(await page.locator("table:visible th:first-child").allTextContents(), ["IF THIS FAILS"]);
+  assert.deepEqual(await page.locator("table:visible th:first-child").allTextContents(), ["IF THIS FAILS", "DESIGNS"]);
   await page.locator("summary", { hasText: "Sources and assumptions" }).click();
   assertHas(await page.locator("#assumptions").innerText(), "assume.server.mtbf");
 });

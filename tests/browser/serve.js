@@ -437,6 +437,8 @@ async function showsSliders(page, ...paths) {
 }
 
 serverTest("the key that decides a miss has a slider, which stays while it is tried", SMALL_DATABASE, async (page) => {
+  await shows(verdicts(page), "FAIL");
+  await press(page, "Why: headroom");
   await shows(page.locator(".folded"), /1,800 users goes to the busiest instance .* room for 2,000/);
   await shows(page.locator(".setting").nth(1), "database capacity per server");
   await page.getByRole("slider", { name: "services.database.capacity_each" }).press("End");
