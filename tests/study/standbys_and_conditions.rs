@@ -259,7 +259,7 @@ fn a_utilization_is_not_met_by_an_outage_in_silence() {
     let condition = &conditions(&report)[0];
     assert_eq!(condition["kind"], "unserved_load");
     assert_near!(condition["otherwise"]["value"].as_f64().unwrap(), 13_000.0 / 10_000.0, Relative(1e-6));
-    assert_says(&summary(&report), &["would be at 130%", "store needs 4 votes, but has 3"]);
+    assert_says(&summary(&report), &["yes 130%", "store needs 4 votes, but has 3"]);
     assert_near!(value(&text, &["services.store.failover.quorum=1"]), 1.3, Relative(1e-6));
     assert_eq!(kinds(&text, &["services.web.instances=14"]), [""; 0]);
 }

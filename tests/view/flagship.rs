@@ -82,17 +82,19 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
     let sections = ["IF THIS FAILS", "OBJECTIVES", "NOT FROM YOUR FILE", "DESIGNS"];
     assert!(sections.map(|heading| text.find(heading).expect(heading)).is_sorted(), "{text}");
     assert_omits(&text, &["*", "DECIDING", "typical"]);
-    assert!(
-        line(&text, "8 of 8").starts_with("PASS") && line(&text, "  no mirroring  ").starts_with("  FAIL"),
-        "{text}"
-    );
+    assert!(line(&text, "8 of 8").starts_with("PASS"), "{text}");
+    let grid = hadr_view::TextStyle::new(false).with_width(140).answer(&report);
+    let (_, grid) = grid.split_once("\nDESIGNS").expect("the variants");
+    assert_says(line(grid, "  verdict  "), &["PASS FAIL FAIL FAIL FAIL"]);
     // Without a witness, the worst failure comes off duty: a call-in of 1 h, 5 min to notice and 10 min to decide.
-    assert_says(line(&text, "  no witness  "), &["misses “back end within 5 min” (75 min)"]);
+    assert_says(line(grid, "  back end within 5 min  "), &["75 min FAIL"]);
     // Its question: which objectives are missed, and how long are calls and presence down?
-    assert_says(&text, &["misses “calls within 10 min”", "“pool failover in 30 min”", "misses “presence 99.99%”"]);
+    for objective in ["calls within 10 min", "pool failover in 30 min", "presence 99.99%"] {
+        assert_says(line(grid, &format!("  {objective}  ")), &["FAIL"]);
+    }
     // 25,000 and then 50,000 users share 8 servers.
     assert_says(&text, &["47% → 94%", "25,000 users move from front-end@lisbon to front-end@porto"]);
-    assert!(text.lines().count() <= 61, "{text}");
+    assert!(text.lines().count() <= 76, "{text}");
     let full = hadr_view::TextStyle::new(false).overview(&report);
     assert_says(&full, &["meets all objectives: baseline"]);
     assert!(full.lines().count() < 1000, "{}", full.lines().count());

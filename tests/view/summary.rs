@@ -103,10 +103,10 @@ fn variants_take_a_column_each_and_the_advice_is_in_the_full_report() {
     assert_says(
         variants,
         &[
-            "DESIGNS baseline busy three limit",
-            "cost/year $200 $200 $300",
-            "room 125% FAIL 150% FAIL 63% 100%",
-            "verdict FAIL FAIL PASS",
+            "DESIGNS baseline three busy limit",
+            "cost/year $200 $300 $200",
+            "room 125% FAIL 63% 150% FAIL 100%",
+            "verdict FAIL PASS FAIL",
             "“busy” overloads web (150%, at capacity for 5.9 h).",
         ],
     );

@@ -129,7 +129,8 @@ fn each_count_stands_beside_its_own_time() {
 fn the_rate_of_equal_sites_stands_beside_a_name_for_them_all() {
     // Forty sites that each fail once in 80 years fail once in 2.
     let scenario = "{hadr: 1, places: {hq: {}, branch: {count: 40, mtbf: 80 years, mttr: 1 h}},
-        services: {till: {in_each: branch}}, users: {shop: {in_each: branch, count: 3, enter: till}}}";
+        services: {till: {in_each: branch, needs: erp}, erp: {in: hq}},
+        users: {shop: {in_each: branch, count: 3, enter: till}}}";
     let (rows, _) = table(&run_with(scenario, &[]));
     let branch = rows.iter().find(|row| row.name.ends_with("any branch (of 40)")).unwrap_or_else(|| panic!("{rows:?}"));
     assert_eq!(branch.how_often, "1 in 2 years");

@@ -283,7 +283,9 @@ fn a_missed_limit_sets_the_exit_code_and_binds_the_variants() {
     );
     std::fs::write(directory.path().join("a.yaml"), text).expect("the directory is writable");
     let outcome = hadr_in(directory.path(), "run a.yaml --trials 1").exits(4);
-    assert_says(&outcome.stdout, &["FAIL durable total loss", "once in 100,000 years", "PASS three meets “durable”"]);
+    assert_says(&outcome.stdout, &["FAIL durable total loss", "once in 100,000 years"]);
+    let (_, designs) = outcome.stdout.split_once("\nDESIGNS").expect("the file has variants");
+    assert_eq!((designs.matches("PASS").count(), designs.contains("three")), (1, true), "{designs}");
     let full = hadr_in(directory.path(), "run a.yaml --trials 1 --full").exits(4);
     assert_says(&full.stdout, &["meets all objectives: three"]);
 }

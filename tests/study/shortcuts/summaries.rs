@@ -31,10 +31,10 @@ fn verdicts_of_variant(report: &Report) -> Vec<Held> {
 #[ignore = "slow: run with --include-ignored"]
 fn a_failing_variant_lists_its_rare_miss_and_what_it_mends() {
     let text = hadr("run tests/fixtures/speed/hidden-miss.yaml").stdout;
-    assert_says(&text, &["misses “headroom” (150%), “database back”"]);
+    assert_says(&text, &["min FAIL 30 min", "headroom 75% 150% FAIL"]);
     assert_eq!(text.matches("OBJECTIVES").count(), 1, "{text}");
     let text = hadr("run tests/fixtures/speed/mended.yaml").stdout;
-    assert_says(&text, &["meets “database back” (2.1 min); still misses “headroom”"]);
+    assert_says(&text, &["database back 40 min FAIL 2.1 min", "headroom 150% FAIL 150% FAIL"]);
 }
 
 #[test]
