@@ -89,7 +89,7 @@ impl OpenQuestion {
             }
             // A miss is known only from its figure.
             if !reply.is_assumed && reply.verdict == Some(Held::Missed) && self.facts.otherwise.is_none() {
-                *reply = Reply { verdict: None, ..reply.clone() };
+                reply.verdict = None;
             }
         }
         let mut figure = String::new();

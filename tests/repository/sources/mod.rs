@@ -48,7 +48,13 @@ fn only_the_ruling_sets_a_verdict() {
         let sources = rust_files(&format!("src/{folder}"));
         setters.extend(sources.into_iter().filter(|file| read_text(file).contains(".verdict = ")));
     }
-    assert_eq!(setters, ["src/results/objective/decision.rs", "src/results/report/ruling.rs"].map(PathBuf::from));
+    let expected = [
+        "src/results/objective/decision.rs",
+        // This sets what a reply to an open question would lead to, and never the verdict of an objective.
+        "src/results/objective/question.rs",
+        "src/results/report/ruling.rs",
+    ];
+    assert_eq!(setters, expected.map(PathBuf::from));
 }
 
 /// All other code reads the parts of a failure from its `FailureId`.
