@@ -3,7 +3,8 @@
 //! A verdict follows from how a figure compares with its limit ([`Measured`]), and from the open doubts about that
 //! figure ([`Doubt`]). A doubt that could reverse the comparison makes the verdict inconclusive.
 
-use super::verdict::{Held, ServiceFigure, Verdict};
+use super::held::Held;
+use super::verdict::{ServiceFigure, Verdict};
 
 /// How a figure compares with its limit. It is no verdict, since a doubt can still reverse it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -7,10 +7,10 @@
 
 use super::answer::{self, Answer};
 use super::excluded::Excluded;
+use super::held::Held;
 use super::otherwise::Otherwise;
 use super::remark::{Effect, Remark};
 use super::reply::Reply;
-use super::verdict::Held;
 use hadr_core::phrase::one_line;
 use hadr_scenario::model::Accepted;
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,6 @@
 //! The replies to an open question, such as "yes" and "no", each with what it would mean for the objective.
 
-use super::verdict::Held;
+use super::held::Held;
 use serde::{Deserialize, Serialize};
 
 /// One way to answer an open question.
