@@ -1,115 +1,41 @@
 //! Imports tables: a list of applications, and tables of callers and callees.
 //!
-//! | file | job |
+//! The folders are layers. Each imports only those above it in this table, and its `mod.rs` has the job of each file.
+//!
+//! | folder | job |
 //! |---|---|
-//! | `vocabulary` | the words that are understood, as data |
-//! | `search` | finds the tables to read in a file |
-//! | `joining` | decides which tables form one list, and which of their rows one application |
-//! | `related`, `last_tests` | join a table that has the names of the list, and keep the latest test |
-//! | `header`, `two_rows`, `kinds` | find the header of a table, merge its two rows, and tell the kind of the table |
-//! | `heading`, `roles` | parse the header of one column, once: the roles that it may have, and its units |
-//! | `reading` | gives each column its role, as known, proposed or asked |
-//! | `samples`, `context`, `choices` | tell the reading what the cells, the other tables and the user say |
-//! | `columns` | holds the result of the reading |
-//! | `proposal` | shows what is proposed, and confirms it in one step |
-//! | `sheet` | reads the rows of a table |
-//! | `tier_tables`, `tier_targets` | find the tables of tiers, and the row that gives an application its target |
-//! | `teams` | names the teams, and finds their sizes |
-//! | `tidy`, `titles` | leave out totals, section headings and footnotes |
-//! | `servers`, `descriptions` | add the sizes of servers, and keep what is clear of protections in free text |
-//! | `supplements`, `sites` | check the columns of sites, tests and failover times, and tell what lies in an application's own site |
-//! | `appearance` | warns of cells that are hidden, struck through or not calculated |
-//! | `values`, `times`, `tiers`, `target_pairs`, `money`, `remarks` | read one cell |
-//! | `phrases`, `clauses`, `protections` | read the description of a protection |
-//! | `suspects`, `questions` | hold the question on one cell, and write all of them as `doubts` |
-//! | `doubts` | puts the verdicts in doubt that rest on a cell which is not understood whole |
-//! | `unread` | lists what is left over, and asks one question about it |
-//! | `meanings` | lists the distinct values of a role, and applies the meanings that the user sets |
-//! | `row_answers` | limits the answer about a cell such as `TBD` to its rows |
-//! | `ranges` | lets a miss be certain if it holds at both ends of a range |
-//! | `evidence` | lets the last test replace a guess, or contradict the list |
-//! | `application`, `applications` | hold one application, and turn rows into them |
-//! | `dependencies`, `short_names`, `unlisted` | resolve the names of callees, among applications or among imported services |
-//! | `mistakes` | collects what leaves no table to read |
-//! | `account` | says how each table was understood |
-//! | `survey` | lists the tables and their columns, for a page in which to choose them |
-//! | `review` | warns of what the list leaves open |
-//! | `order` | sorts the applications for their recovery |
-//! | `write`, `places`, `guesses`, `objectives` | write the applications as a scenario, with their sites, their shared guesses and their targets |
+//! | `vocabulary` | holds the words that are understood, as data |
+//! | `texts` | says what a single cell or header means, without regard to its table |
+//! | `data` | holds a table with its rows, and what the user has chosen for it |
+//! | `tables` | finds the tables in a file, and reads their headers and rows |
+//! | `list` | builds the applications from the tables that have been read |
+//! | `cleaning` | corrects and checks the rows, and applies the answers of the user to their cells |
+//! | `output` | writes the scenario, and tells the user how the tables were read |
 
-mod account;
-mod appearance;
-mod application;
-mod applications;
-mod choices;
-mod clauses;
-mod columns;
-mod context;
-mod dependencies;
-mod descriptions;
-mod doubts;
-mod evidence;
-mod guesses;
-mod header;
-mod heading;
-mod joining;
-mod kinds;
-mod last_tests;
-mod meanings;
-mod mistakes;
-mod money;
-mod names;
-mod objectives;
-mod order;
-mod phrases;
-mod places;
-mod proposal;
-mod protections;
-mod questions;
-mod ranges;
-mod reading;
-mod related;
-mod remarks;
-mod review;
-mod roles;
-mod row_answers;
-mod samples;
-mod search;
-mod servers;
-mod sheet;
-mod short_names;
-mod sites;
-mod supplements;
-mod survey;
-mod suspects;
-mod target_pairs;
-mod teams;
-mod tidy;
-mod tier_tables;
-mod tier_targets;
-mod tiers;
-mod times;
-mod titles;
-mod two_rows;
-mod unlisted;
-mod unread;
-mod values;
+mod cleaning;
+mod data;
+mod list;
+mod output;
+mod tables;
+mod texts;
 mod vocabulary;
-mod write;
 
 use super::warnings::Warnings;
 use super::{Imported, Options};
-pub(super) use account::describe;
-pub(super) use appearance::check_appearance;
-pub(super) use choices::Choices;
-pub(super) use dependencies::connect_services;
-pub(super) use mistakes::Mistakes;
-use proposal::Proposal;
-pub(super) use search::{Search, forget_gone_columns};
-use sheet::Sheet;
-pub(super) use sheet::check_choices;
-pub use survey::{has_list, survey};
-pub use tier_targets::TIER_TARGETS;
+pub(super) use cleaning::appearance::check_appearance;
+use cleaning::{meanings, row_answers, tidy, titles};
+pub(super) use data::choices::{Choices, check_choices};
+pub(super) use data::mistakes::Mistakes;
+use data::sheet::Sheet;
+pub(super) use list::dependencies::connect_services;
+pub use list::tier_targets::TIER_TARGETS;
+use list::{applications, dependencies, evidence, order, ranges, sites, teams, tier_targets};
+pub(super) use output::account::describe;
+use output::proposal::Proposal;
+pub use output::survey::{has_list, survey};
+use output::{review, write};
+pub(super) use tables::search::{Search, forget_gone_columns};
+use tables::unread;
 
 pub(super) enum Outcome {
     Imported(Box<Imported>),
@@ -144,7 +70,7 @@ pub(super) fn import(
     notes.extend(meanings::describe(&values, choices.hints, &mut warnings));
     evidence::share_doubts_in_teams(&mut applications);
     review::add_warnings(&applications, bandwidth, &mut warnings);
-    money::check(&applications, &mut warnings);
+    review::check_losses(&applications, &mut warnings);
     let mut open = unread::Unread::of(sheets, choices, &warnings);
     let proposal = Proposal::of(sheets, &values, &open, &warnings);
     if let Some(options) = proposal.confirmed_by(choices.options) {
