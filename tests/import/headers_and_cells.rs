@@ -275,9 +275,8 @@ fn a_strategy_with_one_meaning_is_a_protection() {
     for written in ["Multi-AZ", "Active-Active (planned)", "Local hot standby"] {
         assert_warns(&assert_read_as(&[&list(written)], &list("")), "(protection: no replication)");
     }
-    for written in ["Cold standby", "Manual"] {
-        assert_warns(&assert_read_as(&[&list(written)], &list("")), "(protection: not understood)");
-    }
+    assert_warns(&assert_read_as(&[&list("Cold standby")], &list("backup")), "(protection: backup)");
+    assert_warns(&assert_read_as(&[&list("Manual")], &list("")), "(protection: not understood)");
 }
 
 #[test]

@@ -31,6 +31,7 @@ mod order;
 #[cfg(feature = "charts")]
 mod plans;
 mod protections;
+mod public_plans;
 mod questions;
 mod quorums;
 mod readiness;

@@ -1,6 +1,8 @@
 //! Corrects what only the rows of a table can show: totals, section headings, and lists that only add dependencies.
 
-use super::{appearance, descriptions, doubts, last_tests, meanings, row_answers, servers, supplements, titles};
+use super::{
+    appearance, descriptions, doubts, last_tests, meanings, relations, row_answers, servers, supplements, titles,
+};
 use crate::cells::headings::words;
 use crate::import::sheets::data::choices::Choices;
 use crate::import::sheets::data::sheet::{Row, Sheet, row_text};
@@ -26,6 +28,7 @@ pub(in crate::import::sheets) fn tidy(sheets: &mut [Sheet], choices: &Choices, w
         if only_adds_dependencies(position, sheets) {
             sheets[position].columns.keep_only_dependencies();
         }
+        relations::find_column(&mut sheets[position], choices);
     }
     sheets.iter_mut().for_each(appearance::clear_placeholders);
     meanings::apply(sheets, choices);

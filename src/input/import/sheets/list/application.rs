@@ -86,6 +86,8 @@ pub(in crate::import::sheets) struct Sites {
     pub has_offsite_backups: bool,
     /// Whether the list puts the backups in one of these two sites.
     pub is_backup_site_stated: bool,
+    /// Whether the row has backups, and its own cells say that it has no DR site and that they stay in its site.
+    pub keeps_all_in_site: bool,
 }
 
 /// An RTO or RPO that cannot be judged.

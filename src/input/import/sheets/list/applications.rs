@@ -18,6 +18,7 @@ use crate::import::sheets::texts::remarks::{
     without_note,
 };
 use crate::import::sheets::texts::roles::{ROLES, Role};
+use crate::import::sheets::texts::test_cells::says_not_recovered;
 use crate::import::sheets::texts::values::{Cell, Doubt, Reading};
 use crate::import::sheets::texts::{money, tiers};
 use crate::import::sheets::vocabulary::stems::Stem;
@@ -66,8 +67,12 @@ pub(in crate::import::sheets) fn read(
         if one.protection == Some(Protection::None) && !one.sites.has_recovery_site {
             one.suspects.retain(|suspect| suspect.role != Role::RecoverySite);
         }
-        // An unknown word may say that the backups leave the site after all.
-        if !one.sites.has_offsite_backups {
+        if one.sites.keeps_all_in_site {
+            // No method of copying saves data that stays in its site, so no miss rests on one.
+            let of_copies = one.suspects.iter_mut().filter(|suspect| suspect.role.is_of_copies());
+            of_copies.for_each(|suspect| suspect.is_favorable = true);
+        } else if !one.sites.has_offsite_backups {
+            // An unknown word may say that the backups leave the site after all.
             let of_copies =
                 one.suspects.iter_mut().filter(|suspect| suspect.role.is_of_copies() && !suspect.is_proposed);
             of_copies.for_each(|suspect| suspect.is_favorable = false);
@@ -208,6 +213,7 @@ impl<'r> RowReader<'r> {
             result: &self.record(Role::TestResult).unwrap_or_default(),
             date: &self.record(Role::TestDate).unwrap_or_default(),
             recovery_time: self.time_achieved(Role::TestRecovery),
+            is_abandoned: says_not_recovered(self.text(Role::TestRecovery)),
             clock: self.heading(Role::TestRecovery).and_then(|heading| self.choices.clock(heading)),
             data_loss: self.time_achieved(Role::TestLoss),
         };

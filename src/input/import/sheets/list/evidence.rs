@@ -26,6 +26,8 @@ pub(in crate::import::sheets) struct Test<'c> {
     /// It may state the result too.
     pub date: &'c str,
     pub recovery_time: Option<Time<'c>>,
+    /// Whether it ended without a recovery.
+    pub is_abandoned: bool,
     pub clock: Option<Clock>,
     pub data_loss: Option<Time<'c>>,
 }
@@ -49,7 +51,7 @@ impl Test<'_> {
         let measured = |time: Option<Time>| time.filter(|time| time.is_measured).map(|time| time.value);
         one.tested_recovery = one.rto.and(measured(self.recovery_time));
         one.tested_loss = one.rpo.and(measured(self.data_loss));
-        if says_failed(self.result) || says_failed(self.date) {
+        if self.is_abandoned || says_failed(self.result) || says_failed(self.date) {
             one.details.insert(FAILED_TEST.into(), "yes".into());
         }
         if one.is_hosted() {

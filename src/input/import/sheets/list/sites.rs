@@ -226,11 +226,18 @@ impl Geography {
             Place::Unclear | Place::Other => true,
         };
         let is_backup_site_stated = is_in_recovery_site || backup == Place::Own;
+        let has_schedule = !text(source(Role::BackupInterval), Role::BackupInterval).is_empty();
+        let keeps_all_in_site = has_schedule && backup == Place::Own && recovery == Place::Own && !is_blank;
         let recovery = self.recovery(recovery_text.or(stated.second.as_deref()), &site);
-        (
-            Sites { primary: site.label, recovery, has_recovery_site, has_offsite_backups, is_backup_site_stated },
-            suspects,
-        )
+        let sites = Sites {
+            primary: site.label,
+            recovery,
+            has_recovery_site,
+            has_offsite_backups,
+            is_backup_site_stated,
+            keeps_all_in_site,
+        };
+        (sites, suspects)
     }
 
     /// Since `London / Hall 2` is one site, the DR site or the protection must confirm that `London / Leeds` is two.

@@ -1,7 +1,8 @@
 //! What a reading proposes, and the one step that confirms it.
 //!
 //! The step turns each proposal into the choice that a user could have made, so later stems cannot change a confirmed
-//! reading. It answers no asked column, and no cell that is not understood.
+//! reading. It answers no asked column and no cell that is not understood, and ignores no column that may bear on
+//! recovery.
 
 use crate::import::Options;
 use crate::import::sheets::cleaning::meanings::Value;
@@ -27,6 +28,9 @@ pub(in crate::import::sheets) struct Proposal {
     columns: Vec<(String, String)>,
     values: Vec<(String, String, String)>,
     ignored: Vec<String>,
+    /// The left-over columns that the step does not ignore.
+    #[serde(skip)]
+    unread: Vec<String>,
     /// The headers of the proposed columns.
     proposed: Vec<String>,
     /// What `--column` calls the asked columns.
@@ -64,8 +68,11 @@ impl Proposal {
                 meanings.push((value.role.word().into(), value.text.clone(), meaning.clone()));
             }
         }
-        let ignored = unread.parts.iter().map(|part| part.name.clone()).collect();
-        Self { columns, values: meanings, ignored, proposed, asked, code: code(&shown.join("\n")) }
+        let [ignored, unread] = [false, true].map(|may_matter| {
+            let parts = unread.parts.iter().filter(|part| part.may_matter == may_matter);
+            Vec::from_iter(parts.map(|part| part.name.clone()))
+        });
+        Self { columns, values: meanings, ignored, unread, proposed, asked, code: code(&shown.join("\n")) }
     }
 
     /// Whether the reading gives no colors yet.
@@ -118,8 +125,9 @@ impl Proposal {
         for value in values.iter().filter(|value| value.proposal.is_some()) {
             lines.push(format!("Under `{}`, {} means: {}?", value.role.word(), value.quoted(), value.meaning()));
         }
-        if !self.ignored.is_empty() {
-            lines.push(format!("Left over: {}", some_of(self.ignored.iter().map(|name| quote(name)), NAMED)));
+        let left_over = Vec::from_iter(self.unread.iter().chain(&self.ignored).map(|name| quote(name)));
+        if !left_over.is_empty() {
+            lines.push(format!("Left over: {}", some_of(left_over, NAMED)));
         }
         lines
     }
@@ -142,8 +150,10 @@ impl Proposal {
                 "Their usual roles are rto, rpo, recovery, test-recovery-time, test-data-loss and ignore.".into(),
             );
         }
-        let open = values.iter().filter(|value| value.problem.is_some() && value.proposal.is_none());
-        let open = Vec::from_iter(open.map(|value| format!("{} ({})", value.quoted(), plural(value.count, "row"))));
+        let mut open = Vec::from_iter(self.unread.iter().map(|name| format!("the column {}", quote(name))));
+        for value in values.iter().filter(|value| value.problem.is_some() && value.proposal.is_none()) {
+            open.push(format!("{} ({})", value.quoted(), plural(value.count, "row")));
+        }
         if !open.is_empty() {
             lines.push(format!("Still open then: {}", some_of(open, NAMED)));
         }

@@ -11,8 +11,8 @@ use crate::import::sheets::texts::phrases::{Phrase, frequency};
 use crate::import::sheets::texts::protections::{self, Clarity, Copies};
 use crate::import::sheets::texts::remarks::{is_denial, is_none, is_unknown, without_note};
 use crate::import::sheets::texts::roles::{Fit, Match, Role, stems};
-use crate::import::sheets::texts::site_names::is_provider;
-use crate::import::sheets::texts::test_cells::test_results;
+use crate::import::sheets::texts::site_names::{is_provider, is_yes_or_no};
+use crate::import::sheets::texts::test_cells::{says_not_recovered, test_results};
 use crate::import::sheets::texts::values::Cell;
 use crate::import::sheets::texts::{name_lists, tiers};
 use crate::import::sheets::vocabulary::cells::TestResult;
@@ -224,7 +224,10 @@ impl<'t> Samples<'t> {
         if stems.has_any(&[Stem::Remark, Stem::Test, Stem::Target]) || sample.has_times() {
             return None;
         }
-        let sites = self.columns.iter().find(|other| other.heading.suggests(Role::Site));
+        let sites = self
+            .columns
+            .iter()
+            .find(|other| other.heading.suggests(Role::Site) && other.fits(Role::Site, self.context));
         if sample.most(|text| self.context.is_named_in(text)) {
             Some(Role::Needs)
         } else if sample.most(is_protection) {
@@ -271,7 +274,8 @@ impl<'t> Sample<'t> {
         let mut cell = Cell::new(text, self.heading);
         match role.base() {
             // A frequency is never a measured time.
-            Role::TestRecovery | Role::TestLoss => self.is_figure_of_time(text),
+            Role::TestRecovery => self.is_figure_of_time(text) || says_not_recovered(text),
+            Role::TestLoss => self.is_figure_of_time(text),
             _ if role.is_duration() => self.is_time(text) || text.parse().is_ok_and(|hours: f64| hours < LARGEST_TIME),
             Role::BackupInterval => cell.schedule().is_ok(),
             Role::LogInterval => cell.logs().is_ok(),
@@ -286,6 +290,7 @@ impl<'t> Sample<'t> {
             Role::TestResult => first_result(text).is_some(),
             Role::Needs | Role::NeededBy => context.is_named_in(text),
             Role::Id => true,
+            Role::Site if is_yes_or_no(text) => false,
             _ => text.contains(char::is_alphabetic) && !self.is_figure_of_time(text),
         }
     }

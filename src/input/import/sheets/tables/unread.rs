@@ -3,9 +3,13 @@
 
 use crate::import::sheets::data::choices::{Choices, option_name};
 use crate::import::sheets::data::sheet::{Row, Sheet, row_text};
+use crate::import::sheets::texts::heading::Heading;
+use crate::import::sheets::texts::remarks::{is_denial, is_none};
 use crate::import::sheets::texts::roles::Role;
+use crate::import::sheets::texts::site_names::is_yes_or_no;
+use crate::import::sheets::vocabulary::stems::Stem;
 use crate::import::warnings::{UnreadSheet, Warnings, label};
-use crate::tabular::{File, cell, without_header};
+use crate::tabular::{File, cell, has_digit, without_header};
 use hadr_core::phrase::{one_line, quote, truncate};
 use hadr_core::shell::shell_option;
 use serde::Serialize;
@@ -49,6 +53,9 @@ pub(in crate::import::sheets) struct Part {
     option: Option<String>,
     /// They may be confidential, so no scenario has them.
     cells: Vec<String>,
+    /// Whether it may bear on recovery, so that the step which confirms the reading does not ignore it.
+    #[serde(skip)]
+    pub may_matter: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize)]
@@ -71,13 +78,15 @@ impl Unread {
                     name: label(&sheet.column_name(column)),
                     option: (!sheet.header[column].is_empty()).then(|| option_name(&sheet.header, column)),
                     cells: samples(sheet.rows.iter().map(|row| cell(&row.cells, column))),
+                    may_matter: may_matter(sheet, column),
                 });
             }
         }
         // Whoever names the sheets has declined the others.
         if choices.options.sheets.is_empty() {
             for UnreadSheet { title, cells } in &warnings.unread_sheets {
-                parts.push(Part { kind: Kind::Sheet, name: label(title), option: None, cells: cells.clone() });
+                let cells = cells.clone();
+                parts.push(Part { kind: Kind::Sheet, name: label(title), option: None, cells, may_matter: false });
             }
         }
         let mut seen = HashSet::new();
@@ -128,6 +137,22 @@ impl Unread {
             }
         }
     }
+}
+
+/// Whether the header of a column is about recovery or dependencies, or has an unknown word and is answered with `No`
+/// in some row.
+fn may_matter(sheet: &Sheet, column: usize) -> bool {
+    let Heading { stems, known, .. } = &sheet.headings[column];
+    // Of several known headers with one role, only the first is meant to be read.
+    if sheet.is_lookup() || known.is_some_and(|known| sheet.columns.first(known.role).is_some()) {
+        return false;
+    }
+    let texts = Vec::from_iter(sheet.rows.iter().map(|row| cell(&row.cells, column)).filter(|text| !text.is_empty()));
+    let is_answered = 2 * texts.iter().filter(|text| is_yes_or_no(text)).count() > texts.len();
+    let denies = |text: &&str| is_denial(text) && !is_none(text);
+    // `Impact after 24 hours` names no dependency.
+    let names_dependencies = stems.has(Stem::Depends) && !stems.has(Stem::Remark) && !has_digit(&sheet.header[column]);
+    stems.are_about_recovery() || names_dependencies || stems.unknown > 0 && is_answered && texts.iter().any(denies)
 }
 
 /// Its cells are those of the widest of its first rows, which is usually its header.

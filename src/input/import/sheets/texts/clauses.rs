@@ -167,7 +167,8 @@ impl Clause {
 
     /// `Active-active` or `Replica with automatic failover`. In `Automatic replication`, only the copying is automatic.
     pub fn is_automatic(&self) -> bool {
-        let is_stated = self.has(ActiveActive) || self.terms.windows(2).any(|pair| pair == [Automatic, Failover]);
+        let is_pair = |pair: &[Term]| matches!(pair, [Automatic, Failover] | [Failover, Automatic]);
+        let is_stated = self.has(ActiveActive) || self.terms.windows(2).any(is_pair);
         // Active-active storage says nothing about the servers.
         is_stated && !self.any(|term| matches!(term, Manual | Storage | Not))
     }
@@ -327,7 +328,7 @@ fn belongs(term: Term, method: Method) -> bool {
         Method::Replica => {
             term.is_replica() || term.is_mode() || matches!(term, Log | TransactionLog | Increment | Lag | Near)
         }
-        Method::Backups => matches!(term, Backup | Increment | Cloud | Retention),
+        Method::Backups => matches!(term, Backup | Increment | Cloud | Retention | Cold),
         Method::Logs => term.is_log() || term.is_archiving() || matches!(term, Backup | Cloud | Retention | Recovery),
     };
     is_own || term.fits_any_method()

@@ -233,6 +233,8 @@ pub(in crate::import::sheets) fn proposal(text: &str) -> Option<Meaning> {
     let method =
         if stems.are_among(&[Denial, Backup, Duplicate, Recovery, Filler]) && stems.has_any(&[Backup, Duplicate]) {
             if is_denial { "none" } else { "backup" }
+        } else if terms(&words) == [Term::Cold] {
+            "backup"
         } else if stems.are_among(&[Active]) && stems.count(Active) == 2 {
             "active-active"
         } else if stems.are_among(&[Active, Passive, Replica, Filler]) && stems.has_any(&[Passive, Replica]) {

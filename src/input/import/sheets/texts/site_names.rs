@@ -1,6 +1,6 @@
 //! Reads the text that names a site: its words, whether it is a provider, and whether it has a remark.
 
-use super::remarks::note;
+use super::remarks::{is_denial, note};
 use crate::cells::headings::words;
 use crate::import::sheets::vocabulary::sites::SiteWord;
 use std::collections::BTreeSet;
@@ -34,6 +34,11 @@ pub(in crate::import::sheets) fn is_generic(name: &Name) -> bool {
     classified(name)
         .iter()
         .all(|word| matches!(word, SiteWord::Yes | SiteWord::Both | SiteWord::Dr | SiteWord::Primary | SiteWord::Site))
+}
+
+/// Whether a text is `Yes` or `No`, which names no site.
+pub(in crate::import::sheets) fn is_yes_or_no(text: &str) -> bool {
+    is_denial(text) || classified(&name_in(text)) == [SiteWord::Yes]
 }
 
 pub(in crate::import::sheets) fn is_provider(site: &str) -> bool {

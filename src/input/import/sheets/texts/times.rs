@@ -130,7 +130,7 @@ impl Cell<'_> {
             (Some(Span(0.0)), Doubt::Strictest)
         } else if in_words == Some(TimeInWords::NearlyZero) {
             if is_target { (Some(Span(0.0)), Doubt::Strictest) } else { (None, Doubt::NoFigure) }
-        } else if !is_target && in_words == Some(TimeInWords::NotMeasured) {
+        } else if !is_target && matches!(in_words, Some(TimeInWords::NotMeasured | TimeInWords::NotRecovered)) {
             (None, Doubt::NoFigure)
         } else if is_target && in_words == Some(TimeInWords::NoTarget) {
             (None, Doubt::NoTarget)

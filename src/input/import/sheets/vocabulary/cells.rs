@@ -30,7 +30,8 @@ pub(in crate::import::sheets) static BLANKS: Vocabulary<Blank> = Vocabulary::new
     (
         Blank::Unknown,
         "?, ??, ???, tbd, tbc, tba, todo, unknown, #n/a, unbekannt, keine angabe, k. a., k.a., inconnu, desconocido, \
-        n.d.",
+        n.d., nicht ermittelt, zu klären, à définir, à déterminer, à évaluer, à confirmer, non renseigné, por definir, \
+        por determinar, da definire",
     ),
 ]);
 
@@ -40,6 +41,8 @@ pub(in crate::import::sheets) enum TimeInWords {
     NearlyZero,
     HalfDay,
     NotMeasured,
+    /// The test has ended without a recovery.
+    NotRecovered,
     NoTarget,
 }
 
@@ -57,6 +60,11 @@ pub(in crate::import::sheets) static TIMES: Vocabulary<TimeInWords> = Vocabulary
         TimeInWords::NotMeasured,
         "nottested, notyettested, nevertested, untested, notmeasured, notknown, nichtgetestet, nichtgemessen, \
         nonmesuré, nontesté, noprobado, nomedido, nontestato",
+    ),
+    (
+        TimeInWords::NotRecovered,
+        "notrecovered, neverrecovered, notrestored, didnotrecover, nichtwiederhergestellt, nonrétabli, nonrestauré, \
+        norecuperado, nonripristinato",
     ),
     (
         TimeInWords::NoTarget,
@@ -240,7 +248,7 @@ pub(in crate::import::sheets) enum Direction {
     Reversed,
     /// The cell is empty, or has a word such as `HTTP`.
     Unstated,
-    /// One stands in for the other after a failure.
+    /// One stands in for the other after a failure, or works without it.
     NoDependency,
     /// The cell states a direction in unknown words.
     Unknown,
@@ -251,7 +259,8 @@ static RELATIONS: Vocabulary<Direction> = Vocabulary::new(&[
     (
         Direction::Stated,
         "dependson, dependency, needs, requires, uses, calls, consumes, runson, hostedon, poweredby, cooledby, \
-        providedby, virtualizedby, connectsto, receivesdatafrom, readsfrom, hard",
+        providedby, virtualizedby, connectsto, receivesdatafrom, readsfrom, hard, blocking, mandatory, zwingend, \
+        bloquant, bloquante, obligatoire, bloqueante, bloccante",
     ),
     (
         Direction::Reversed,
@@ -260,7 +269,9 @@ static RELATIONS: Vocabulary<Direction> = Vocabulary::new(&[
     ),
     (
         Direction::NoDependency,
-        "drprovidedby, providesdrfor, backupdoneby, doesbackupfor, backedupby, backsup, replicatesto, none",
+        "drprovidedby, providesdrfor, backupdoneby, doesbackupfor, backedupby, backsup, replicatesto, none, soft, \
+        optional, nonblocking, nichtblockierend, nichtzwingend, nonbloquant, nonbloquante, facultatif, facultative, \
+        optionnel, optionnelle, opcional, nobloqueante, opzionale, nonbloccante",
     ),
 ]);
 

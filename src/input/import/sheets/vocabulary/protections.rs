@@ -20,6 +20,8 @@ pub(in crate::import::sheets) enum Term {
     LocalReplica,
     /// It may hold no data.
     Standby,
+    /// Servers that are set up or started only after the disaster, usually from a backup.
+    Cold,
     Backup,
     Full,
     Increment,
@@ -96,15 +98,16 @@ static TERMS: Vocabulary<Term> = Vocabulary::new(&[
         replicazione",
     ),
     (Replicated, "replicated, replicating, mirrored"),
-    (ActiveActive, "active active, aktiv aktiv"),
+    (ActiveActive, "active active, aktiv aktiv, actif actif"),
     (
         ActivePassive,
         "active passive, active standby, hot standby, warm standby, hot site, warm site, pilot light, \
-        standby replica, standby database",
+        standby replica, standby database, secours à chaud, secours chaud, site chaud",
     ),
     (LogShipping, "log shipping"),
     (LocalReplica, "multi az, multi zone, vmware ha, vsphere ha, wsfc, fci, pacemaker, keepalived"),
     (Standby, "standby"),
+    (Cold, "cold standby, cold site, rebuild, reinstall, neuaufbau, secours à froid, reconstruction"),
     (
         Backup,
         "backup, backups, back up, backed up, restore, restored, dump, dumps, sicherung, datensicherung, \
@@ -134,7 +137,7 @@ static TERMS: Vocabulary<Term> = Vocabulary::new(&[
     (Yes, "yes, y, true"),
     (Enabled, "enabled"),
     (No, "none, non, never, n, n a, false"),
-    (Not, "no, not, without, neither, nor, kein, keine, ohne, aucune, sans, pas, sin, nessun, nessuna, senza"),
+    (Not, "no, not, without, neither, nor, kein, keine, ohne, aucune, sans, pas, pas de, sin, nessun, nessuna, senza"),
     (Unprotected, "unprotected, nothing"),
     (State, "yet, configured, working, running, active, implemented, available, used, set, operational, live"),
     (In, "in"),
@@ -153,7 +156,7 @@ static TERMS: Vocabulary<Term> = Vocabulary::new(&[
     (From, "from"),
     (Date, "q, ago"),
     (Protection, "protection, protected"),
-    (Dr, "dr, disaster recovery"),
+    (Dr, "dr, disaster recovery, drp, pra"),
     (
         Local,
         "local, locally, onsite, on site, on prem, on premises, in region, single region, single site, lrs, zrs, \
@@ -165,9 +168,13 @@ static TERMS: Vocabulary<Term> = Vocabulary::new(&[
     (Deletion, "truncated, rotated, purged, pruned"),
     (Lag, "lag"),
     (Recovery, "recovery, rto"),
-    (Failover, "failover, fail over, fails over, failed over"),
-    (Manual, "manual"),
-    (Automatic, "automatic, automated, auto"),
+    (Failover, "failover, fail over, fails over, failed over, schwenk, umschaltung, bascule, basculement, conmutación"),
+    (Manual, "manual, manuell, manuelle, manueller, manuel, manuale"),
+    (
+        Automatic,
+        "automatic, automated, auto, automatisch, automatische, automatischer, automatique, automática, automático, \
+        automatica, automatico",
+    ),
     (Storage, "san, storage"),
     (Test, "test, tests, tested, measured"),
     (Bound, "max, maximum, last, latest"),
@@ -183,7 +190,7 @@ static TERMS: Vocabulary<Term> = Vocabulary::new(&[
         cohesity, vmware, vsphere, exchange, sql, sql server, oracle, sap, hana, netapp, de, des, tous, toutes",
     ),
     // These are no copy that is kept current, or say nothing about one, although their parts would.
-    (Unknown, "cold standby, manual sync, scaled down, not yet tested"),
+    (Unknown, "manual sync, scaled down, not yet tested"),
 ]);
 
 /// The terms of words in lower case.

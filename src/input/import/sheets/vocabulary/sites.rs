@@ -33,7 +33,7 @@ static WORDS: Vocabulary<SiteWord> = Vocabulary::new(&[
     (Own, "local, locally, onsite, onprem, onpremise, onpremises, same"),
     (Primary, "primary, production, prod"),
     (No, "no, not, none, nein, non, 0"),
-    (Yes, "yes, y, x, true"),
+    (Yes, "yes, y, x, true, ja, oui, sí, sì, si"),
     (Both, "both"),
     (And, "and"),
     (Site, "site"),
@@ -42,7 +42,11 @@ static WORDS: Vocabulary<SiteWord> = Vocabulary::new(&[
     (Cloud, "aws, s3, azure, blob, gcp, gcs"),
     (AnyCloud, "cloud"),
     (Saas, "saas"),
-    (Provider, "vendor, provider, supplier, party, externally, m365, o365, microsoft365, office365"),
+    (
+        Provider,
+        "vendor, provider, supplier, party, externally, m365, o365, microsoft365, office365, dienstleister, \
+        prestataire, éditeur, fournisseur, proveedor, fornitore",
+    ),
     (Hosting, "third, 3rd, hosted, managed, external, by, at, the"),
     (Moving, "to, hybrid"),
     (Unsure, "partial, tbc, tbd, tba, maybe, probably, possibly, perhaps, unconfirmed"),

@@ -28,6 +28,8 @@ pub(in crate::import::sheets) enum Stem {
     Target,
     Estimate,
     Test,
+    /// `RTA` is the actual time of a test, unless another word makes it the achievable one.
+    Rta,
     Date,
     Outcome,
     Method,
@@ -50,6 +52,8 @@ pub(in crate::import::sheets) enum Stem {
     Site,
     Secondary,
     Offsite,
+    /// It means off-site only beside a copy.
+    Outside,
     Owner,
     Team,
     Size,
@@ -114,14 +118,16 @@ static STEMS: Vocabulary<Stem> = Vocabulary::new(&[
     (
         Estimate,
         "est, estim-, expected, current-, achievable, capability, existing, realistic, today, typical, geschatzt-, \
-        prevu, prevue, previst-, stimat-",
+        erreichbar, erreichbare, erreichbarer, prevu, prevue, atteignable, previst-, alcanzable, stimat-, \
+        raggiungibile",
     ),
     (
         Test,
-        "test-, actual-, achieved, attained, measured, observed, drill-, exercise-, rta, ist, gemessen-, ubung-, \
+        "test-, actual-, achieved, attained, measured, observed, drill-, exercise-, ist, gemessen-, ubung-, \
         mesure-, reel, reelle, essai-, exercice-, medid-, real, prueba-, simulacro-, misurat-, effettiv-, prova, \
         demonstrated, getestet, erreicht-, tatsachlich-, constate-, obtenu-, alcanzad-, obtenid-, lograd-, raggiunt-",
     ),
+    (Rta, "rta"),
     (Date, "date, last, when, datum, letzt-, dernier-, fecha, ultim-"),
     (
         Outcome,
@@ -161,13 +167,14 @@ static STEMS: Vocabulary<Stem> = Vocabulary::new(&[
     (
         Site,
         "site, sites, location-, datacent-, center, centre, dc, region, hosting, hosted, standort-, rechenzentrum, \
-        emplacement, sede, ubicacion, centro, cpd, sito",
+        emplacement, heberg-, alojamiento, sede, ubicacion, centro, cpd, sito",
     ),
     (
         Secondary,
         "dr, disaster, secondar-, standby, alternat-, ausweich-, notfall-, secours, repli, secundari-, contingencia",
     ),
-    (Offsite, "offsite"),
+    (Offsite, "offsite, auslagerung"),
+    (Outside, "extern-, ausgelagert-, hors, fuera, estern-, fuori"),
     (Owner, "owner-, verantwortlich-, responsab-, proprietaire, propietario"),
     (Team, "team, teams, equipe, equipo, squadra"),
     (Size, "size, volume, volumen, storage, disk, groesse, taille, tamano, dimensione"),
@@ -202,11 +209,14 @@ pub(in crate::import::sheets) const BEFORE_TIMES: &[Rule] = &[
     (Role::BackupSite, &[Backup, Site]),
     (Role::BackupSite, &[Size, Site]),
     (Role::BackupSite, &[Offsite]),
+    (Role::BackupSite, &[Backup, Outside]),
+    (Role::BackupSite, &[Duplicate, Outside]),
     (Role::BackupSite, &[Backup, Target]),
     (Role::RecoverySite, &[Secondary, Site]),
     (Role::RecoverySite, &[Recovery, Site]),
     (Role::RecoverySite, &[Failover, Site]),
     (Role::RecoverySite, &[Replica, Site]),
+    (Role::BackupSite, &[Duplicate, Site]),
     (Role::Site, &[Site]),
     (Role::LogInterval, &[Log, Backup]),
     (Role::LogInterval, &[Log, Frequency]),
@@ -261,6 +271,10 @@ impl Stems {
             stems.found.extend(first.map(|(stem, _)| stem).into_iter().chain(last));
             stems.unknown += usize::from(first.is_none() && last.is_none());
         }
+        if stems.has(Rta) && !stems.has(Estimate) {
+            stems.found.push(Test);
+        }
+        stems.found.retain(|stem| *stem != Rta);
         stems
     }
 
@@ -270,6 +284,13 @@ impl Stems {
 
     pub fn has_any(&self, stems: &[Stem]) -> bool {
         stems.iter().any(|stem| self.has(*stem))
+    }
+
+    /// Whether the words are about the copies of data or their recovery, and name no remark, target, date or person.
+    pub fn are_about_recovery(&self) -> bool {
+        let of_copies = [Backup, Duplicate, Replica, Snapshot, Lag, Offsite];
+        let of_recovery = [Recovery, Failover, Secondary, Method, Outcome];
+        (self.has_any(&of_copies) || self.has_any(&of_recovery)) && !self.has_any(&[Remark, Target, Date, Owner])
     }
 
     pub fn count(&self, stem: Stem) -> usize {
