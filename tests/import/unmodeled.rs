@@ -1,11 +1,14 @@
-//! What an import of Kubernetes cannot model is an open question, and what it can read is no guess.
+//! What an import cannot model is an open question, and what it can read is no guess.
 
 use super::scheduling::{NODE_REPAIR, cluster, nodes, stateful};
-use super::support::{assert_entry, back_within, from_text, imported, object, study, text, unmodeled, workload};
+use super::support::{
+    assert_entry, back_within, calling, from_resources, from_text, imported, object, resource, service, study, text,
+    unmodeled, workload,
+};
 use crate::support::{MustReplace, assert_omits, assert_says, hadr_in, temp_dir};
 use hadr::results::Held;
 use hadr::view;
-use serde_json::json;
+use serde_json::{Value, json};
 
 /// The pods of Kafka, each on a node of its own.
 fn spread_kafka() -> String {
@@ -96,6 +99,82 @@ fn only_the_objectives_that_involve_the_service_are_open() {
     );
     let verdict = |name: &str| report.objectives.iter().find(|one| one.name == name).unwrap().verdict;
     assert_eq!([verdict("back"), verdict("kept")], [Held::Met, Held::Undecided]);
+}
+
+fn mariadb() -> Value {
+    let mut database = object("MariaDB", "orders", json!({"replicas": 1}));
+    database["apiVersion"] = "k8s.mariadb.com/v1alpha1".into();
+    database
+}
+
+#[test]
+fn only_a_call_to_an_object_that_is_left_out_takes_a_pass_away() {
+    let external = object("Service", "ledger", json!({"type": "ExternalName", "externalName": "ledger.example.test"}));
+    let without_selector = object("Service", "stock", json!({}));
+    for (variable, address, verdict) in [
+        ("DB_HOST", "orders.default.svc:3306", Held::Undecided),
+        ("DB_HOST", "orders", Held::Undecided),
+        ("DB", "mysql://orders-primary/shop", Held::Undecided),
+        ("DB", "orders.shop.svc.cluster.local", Held::Undecided),
+        ("DB_HOST", "orders-0.orders-internal", Held::Undecided),
+        ("DB_HOST", "ledger", Held::Undecided),
+        ("DB_HOST", "stock", Held::Undecided),
+        ("DB_HOST", "orders.example.test", Held::Met),
+        ("DB_HOST", "ordersystem", Held::Met),
+        ("TABLE", "orders", Held::Met),
+        ("OTEL_ENDPOINT", "http://orders:4317", Held::Met),
+    ] {
+        let app = workload("Deployment", "app", 3, calling(variable, address));
+        let imported = cluster(&nodes("abc"), &[app, mariadb(), external.clone(), without_selector.clone()]);
+        assert_eq!(back_within("30 min", &imported).0, verdict, "{variable}={address}");
+    }
+}
+
+#[test]
+fn the_stateful_set_of_an_unknown_operator_passes_only_if_its_quorum_is_known() {
+    for (image, host, has_owner, verdict) in [
+        ("mariadb:11", "orders", true, Held::Undecided),
+        ("mariadb:11", "localhost", true, Held::Met),
+        ("mariadb:11", "orders", false, Held::Met),
+        ("rabbitmq", "orders", true, Held::Met),
+    ] {
+        let mut set = stateful("orders", 3, image, None);
+        if has_owner {
+            set["metadata"]["ownerReferences"] = json!([{"kind": "MariaDB", "name": "orders"}]);
+        }
+        let app = workload("Deployment", "app", 3, calling("DB_HOST", host));
+        let imported = cluster(&nodes("abc"), &[app, mariadb(), set, service("orders", "ClusterIP")]);
+        assert_eq!(back_within("30 min", &imported).0, verdict, "{image} {host} {has_owner}");
+    }
+}
+
+#[test]
+fn only_a_server_that_calls_an_aws_resource_without_a_service_has_a_question() {
+    let documents = "orders.c1.eu-north-1.docdb.amazonaws.com";
+    let far = "far.c1.eu-north-1.rds.amazonaws.com";
+    for (user_data, group, is_open) in [
+        (format!("DB={documents}"), "other", true),
+        (format!("DB={far}"), "other", true),
+        ("DB=alias.shop.test".into(), "other", true),
+        ("JOBS=https://sqs.eu-north-1.amazonaws.com/1/jobs".into(), "other", true),
+        (String::new(), "clients", true),
+        (format!("METRICS_URL={far}"), "other", false),
+        (String::new(), "other", false),
+    ] {
+        let imported = from_resources(&[
+            resource("instance", "web", json!({"user_data": user_data, "vpc_security_group_ids": [group]})),
+            resource("instance", "idle", json!({})),
+            resource("docdb_cluster", "orders", json!({"endpoint": documents, "vpc_security_group_ids": ["data"]})),
+            resource("vpc_endpoint", "registry", json!({"security_group_ids": ["endpoints"]})),
+            resource("route53_record", "alias", json!({"name": "alias.shop.test", "records": [far]})),
+            resource("security_group", "data", json!({"ingress": [{"security_groups": ["clients"]}]})),
+            resource("security_group", "endpoints", json!({"ingress": [{"security_groups": ["other"]}]})),
+            resource("security_group", "clients", json!({})),
+            resource("security_group", "other", json!({})),
+        ]);
+        assert_eq!(!unmodeled(&imported, "web").is_empty(), is_open, "{user_data} {group}");
+        assert_eq!(unmodeled(&imported, "idle"), "");
+    }
 }
 
 #[test]

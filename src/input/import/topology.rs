@@ -14,6 +14,9 @@ use unicode_width::UnicodeWidthChar;
 /// The most dependencies of one service. Shared security groups and ConfigMaps would otherwise link every service to
 /// every other.
 pub(super) const MAX_NEEDS: usize = 50;
+/// The open question of a service that depends on a resource without a service.
+pub(super) const CALLS_LEFT_OUT: &str =
+    "these call a resource that the import left out, and are taken to work without it";
 const MAX_NAME: usize = 63;
 
 /// Where a value comes from. The texts are constants, so they cannot leak the input. A guess is greater than any read

@@ -12,7 +12,7 @@ use super::write_concern;
 use crate::import::document::Json;
 use crate::import::images::Product;
 use crate::import::telemetry;
-use crate::import::topology::{Origin, ServiceId, ServiceRole, Topology};
+use crate::import::topology::{CALLS_LEFT_OUT, Origin, ServiceId, ServiceRole, Topology};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// The words that suggest that a variable or a line holds a host name.
@@ -100,11 +100,20 @@ struct HostScan<'e, 'a> {
     addressed: BTreeSet<ServiceId>,
     /// Whether a setting names a Service without pods.
     names_empty_service: bool,
+    /// Whether a setting names an object that the import leaves out.
+    names_left_out: bool,
 }
 
 impl<'e, 'a> HostScan<'e, 'a> {
     fn new(endpoints: &'e Endpoints<'e>, owner: ObjectName<'a>) -> Self {
-        Self { endpoints, owner, found: BTreeSet::new(), addressed: BTreeSet::new(), names_empty_service: false }
+        Self {
+            endpoints,
+            owner,
+            found: BTreeSet::new(),
+            addressed: BTreeSet::new(),
+            names_empty_service: false,
+            names_left_out: false,
+        }
     }
 
     /// Makes `caller` need the targets that were found. `collectors` are the services that collect telemetry.
@@ -119,6 +128,9 @@ impl<'e, 'a> HostScan<'e, 'a> {
         if self.names_empty_service {
             let message = "these call a Service that has no pods in the input, and are taken to work without it";
             topology.ask_about(message, caller);
+        }
+        if self.names_left_out {
+            topology.ask_about(CALLS_LEFT_OUT, caller);
         }
         // Skip a service that uses the caller as its witness. An arbiter names its primary, but works without it.
         let is_other =
@@ -230,7 +242,8 @@ impl<'e, 'a> HostScan<'e, 'a> {
             self.names_empty_service = true;
         } else if ends_in_variable {
             self.warn("these hold an address with a variable of unknown value; add it to `needs`", key, topology);
-        } else if is_clearly_host && is_remote(host) {
+        } else if (is_clearly_host || host.contains(".svc")) && is_remote(host) {
+            self.names_left_out |= !is_telemetry && self.endpoints.is_left_out(namespace, host);
             self.warn("these hold an address that matches no workload in the input", key, topology);
         }
     }

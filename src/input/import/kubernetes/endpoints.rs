@@ -34,6 +34,9 @@ pub(super) struct Endpoints<'a> {
     hosts: HashMap<String, EndpointTarget>,
     /// The Services whose selector finds no pods, by `name.namespace`.
     empty: HashSet<String>,
+    /// The objects that may answer calls but are not modeled, by `name.namespace`: those that are not understood, and
+    /// the Services that lead out of the input.
+    left_out: HashSet<String>,
     /// The target of each Service, by its `clusterIP`.
     addresses: HashMap<&'a str, EndpointTarget>,
     /// StatefulSets, by `name.namespace`.
@@ -66,8 +69,14 @@ impl<'a> Endpoints<'a> {
         for (name, alias) in objects.all(ObjectKind::Alias) {
             match alias.at("spec.externalName").text().and_then(|host| endpoints.resolve(name.namespace, host)) {
                 Some(target) => _ = endpoints.hosts.insert(format!("{}.{}", name.name, name.namespace), target),
-                None => topology.warn("these select no workload in the input", &name.label()),
+                None => {
+                    topology.warn("these select no workload in the input", &name.label());
+                    endpoints.left_out.insert(format!("{}.{}", name.name, name.namespace));
+                }
             }
+        }
+        for (name, _) in objects.all(ObjectKind::Unknown) {
+            endpoints.left_out.insert(format!("{}.{}", name.name, name.namespace));
         }
         endpoints
     }
@@ -113,6 +122,8 @@ impl<'a> Endpoints<'a> {
             topology.warn("these select no workload in the input", &name.label());
             if selector.is_set() {
                 self.empty.insert(host);
+            } else {
+                self.left_out.insert(host);
             }
             return;
         };
@@ -181,16 +192,30 @@ impl<'a> Endpoints<'a> {
         self.empty.contains(&format!("{}.{}", labels.next().unwrap_or(host), labels.next().unwrap_or(namespace)))
     }
 
+    /// Whether a host name that [`Self::resolve`] does not know belongs to an object that the import leaves out. An
+    /// operator names its Services after its object, often with an ending, as in `orders-primary`.
+    pub fn is_left_out(&self, namespace: &str, host: &str) -> bool {
+        let has = |service: &str, namespace: &str| {
+            let ends = service.match_indices('-').map(|(end, _)| end).chain([service.len()]);
+            ends.map(|end| format!("{}.{namespace}", &service[..end])).any(|name| self.left_out.contains(&name))
+        };
+        match labels_before_svc(host)[..] {
+            [service] => has(service, namespace),
+            [pod, service] if pod.ends_with(|c: char| c.is_ascii_digit()) && has(service, namespace) => true,
+            [service, stated] | [_, service, stated] => {
+                has(service, stated) || (may_lack_namespace(namespace, host) && has(service, namespace))
+            }
+            _ => false,
+        }
+    }
+
     /// Resolves `[pod.]service[.namespace[.svc...]]` as the cluster's DNS does from a namespace, or the IP
     /// address of a Service, or the variable `NAME_SERVICE_HOST` in which Kubernetes passes that address.
     pub fn resolve(&self, namespace: &str, host: &str) -> Option<EndpointTarget> {
         if let Some(name) = host.trim_start_matches('$').strip_suffix("_SERVICE_HOST") {
             return self.resolve(namespace, &name.to_lowercase().replace('_', "-"));
         }
-        let mut labels: Vec<&str> = host.trim_end_matches('.').split('.').collect();
-        if let Some(svc) = (2..labels.len()).find(|&position| labels[position] == "svc") {
-            labels.truncate(svc);
-        }
+        let labels = labels_before_svc(host);
         let target = match labels[..] {
             [name] => self.host(name, namespace),
             // This is `service.namespace`, or else `pod.service`.
@@ -201,11 +226,10 @@ impl<'a> Endpoints<'a> {
             [pod, name, namespace] => self.member(pod, name, namespace),
             _ => self.addresses.get(host).copied(),
         };
-        if target.is_some() || namespace != "default" || !host.contains(".svc") {
+        if target.is_some() || !may_lack_namespace(namespace, host) {
             return target;
         }
-        // Manifests often leave their namespace to `kubectl -n`, and so land in `default`, but name the real namespace
-        // in their addresses. So try again in the caller's namespace.
+        // Try again in the caller's namespace.
         match labels[..] {
             [pod, name, _] => self.member(pod, name, namespace),
             [.., name, _] => self.host(name, namespace),
@@ -222,6 +246,21 @@ impl<'a> Endpoints<'a> {
     fn member(&self, pod: &str, service: &str, namespace: &str) -> Option<EndpointTarget> {
         self.pod(pod, namespace).or_else(|| self.host(service, namespace))
     }
+}
+
+/// Splits a host name into its labels, without `.svc` and the cluster's domain.
+fn labels_before_svc(host: &str) -> Vec<&str> {
+    let mut labels: Vec<&str> = host.trim_end_matches('.').split('.').collect();
+    if let Some(svc) = (2..labels.len()).find(|&position| labels[position] == "svc") {
+        labels.truncate(svc);
+    }
+    labels
+}
+
+/// Whether a host may be in the caller's `namespace` although it names another. Manifests often leave their namespace
+/// to `kubectl -n`, and so land in `default`, but name the real namespace in their addresses.
+fn may_lack_namespace(namespace: &str, host: &str) -> bool {
+    namespace == "default" && host.contains(".svc")
 }
 
 /// Makes the clients of a pool need each store in it. Stores behind one Service may be a primary and its replicas, or

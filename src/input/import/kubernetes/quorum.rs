@@ -5,7 +5,7 @@
 //! majority of its pods if they vote, enough pods for every partition if they share the data, and otherwise one pod.
 
 use super::kafka;
-use super::objects::Objects;
+use super::objects::{ObjectKind, Objects};
 use super::readiness;
 use super::roles::{MONGODB, PartitionCopies, Roles};
 use super::services::WorkloadService;
@@ -18,6 +18,7 @@ use std::collections::HashMap;
 
 const ANY_ONE: &str = "any one replica of these StatefulSets is assumed to suffice, and to have all their data; if \
     they have a primary or a quorum, add `failover` or raise `min_available`; for shards, add `pieces_needed`";
+const OPERATED: &str = "the operator of these is not understood, so their primary and failover are unknown";
 const ONE_COPY: &str = "these keep one copy of each partition, since `default.replication.factor` is 1 or not stated; \
     if their topics have three, write `partitions: {copies: 3}` under `failover`";
 
@@ -32,7 +33,9 @@ pub(super) fn import<'a>(
     for (&WorkloadService { id, workload }, roles) in services.iter().zip(roles) {
         if workload.id.kind == "StatefulSet" && !roles.is_arbiter {
             let replicas = workload.replicas.unwrap_or(1);
-            let set = StatefulSet { id, workload, roles, replicas, arbiter: arbiters.get(&id).copied() };
+            let object = objects.get(ObjectKind::Controller, workload.id);
+            let has_operator = object.is_some_and(|set| set.at("metadata.ownerReferences.kind").exists());
+            let set = StatefulSet { id, workload, roles, replicas, arbiter: arbiters.get(&id).copied(), has_operator };
             set.import(topology);
         }
     }
@@ -46,6 +49,8 @@ struct StatefulSet<'s> {
     replicas: usize,
     /// The arbiter that votes with the pods, if they are a MongoDB replica set that has one.
     arbiter: Option<ServiceId>,
+    /// Whether another object owns it. No operator that the import understands creates StatefulSets.
+    has_operator: bool,
 }
 
 impl StatefulSet<'_> {
@@ -85,6 +90,9 @@ impl StatefulSet<'_> {
             self.require_majority(quorum, topology);
         } else {
             topology.warn_about(ANY_ONE, self.id);
+            if self.has_operator {
+                topology.ask_about(OPERATED, self.id);
+            }
             self.require(1, "any one pod of the StatefulSet is assumed to suffice", topology);
         }
     }

@@ -10,7 +10,7 @@ use super::proxies;
 use super::templates::{CONFIGURATION, configuration, is_unreadable, security_groups, values_of, with_template};
 use crate::import::document::Json;
 use crate::import::telemetry;
-use crate::import::topology::{MAX_NEEDS, Origin, Readers, ServiceId};
+use crate::import::topology::{CALLS_LEFT_OUT, MAX_NEEDS, Origin, Readers, ServiceId};
 use crate::import::warnings::label;
 use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
 
@@ -25,10 +25,21 @@ const UNREADABLE: &str = "the user data of these was not read, because it is onl
     over 1 MiB; add what it names to `needs`";
 const UNKNOWN_SECRET: &str = "these read a secret or parameter whose value is not in the input; if it holds an \
     address, add that service to `needs`";
+/// The prefixes of the databases, caches, brokers and file systems that have security groups, but get no service.
+const UNKNOWN_STORES: &str =
+    "aws_elasticache_ aws_memorydb_ aws_dax_ aws_docdb aws_neptune_ aws_redshift aws_mq_ aws_efs_ aws_fsx_";
 
 /// The values of SSM parameters and secrets, by ARN and by name.
 type Secrets<'a> = HashMap<&'a str, &'a str>;
 type Services = BTreeSet<ServiceId>;
+
+/// What a client depends on.
+#[derive(Default)]
+struct Needs {
+    services: Services,
+    /// Whether it also depends on a resource that has no service.
+    has_left_out: bool,
+}
 
 /// The resources whose addresses are in the user data or the container definitions of one resource.
 #[derive(Default)]
@@ -37,6 +48,8 @@ struct Addressed<'a> {
     needed: Vec<&'a Resource<'a>>,
     /// The resources to which it only sends telemetry.
     collectors: HashSet<ResourceId>,
+    /// Whether it also needs an AWS endpoint that matches no resource.
+    has_unknown: bool,
 }
 
 /// Makes each service of `servers` need the services that it names, and the services whose security groups admit it.
@@ -45,19 +58,27 @@ pub(super) fn import<'a>(builder: &mut Builder<'a, '_>, servers: &[Servers<'a>])
     let secrets = secrets(builder.plan);
     let mut needs_by_part = HashMap::new();
     for Servers { service, resources } in servers {
+        let mut has_left_out = false;
         for (number, resource) in resources.iter().enumerate() {
             for part in with_template(builder, resource) {
                 // All instances of a block have the same references, so only those of the first are followed.
                 let with_references = number == 0 || part.id != resource.id;
-                let needs: &Services =
+                let needs: &Needs =
                     needs_by_part.entry(part.id).or_insert_with(|| endpoints(builder, part, &secrets, with_references));
                 let origin = Origin::Guessed("endpoint in its configuration");
-                builder.topology.need(*service, needs.iter().copied(), origin);
+                builder.topology.need(*service, needs.services.iter().copied(), origin);
+                has_left_out |= needs.has_left_out;
             }
         }
         let groups: BTreeSet<_> = resources.iter().flat_map(|resource| security_groups(builder, resource)).collect();
-        let needs = groups.iter().filter_map(|group| admitting.get(group)).flatten().copied();
-        builder.topology.may_need(*service, needs, Origin::Guessed("admitted by a security group"));
+        for needs in groups.iter().filter_map(|group| admitting.get(group)) {
+            let origin = Origin::Guessed("admitted by a security group");
+            builder.topology.may_need(*service, needs.services.iter().copied(), origin);
+            has_left_out |= needs.has_left_out;
+        }
+        if has_left_out {
+            builder.topology.ask_about(CALLS_LEFT_OUT, *service);
+        }
     }
 }
 
@@ -88,7 +109,7 @@ fn endpoints<'a>(
     resource: &'a Resource<'a>,
     secrets: &Secrets,
     with_references: bool,
-) -> Services {
+) -> Needs {
     let mut targets = Vec::new();
     if with_references {
         targets.extend(builder.links.referenced(resource, &CONFIGURATION));
@@ -96,13 +117,16 @@ fn endpoints<'a>(
     if targets.is_empty() && with_references && is_unreadable(resource) {
         builder.topology.warn(UNREADABLE, &resource.address);
     }
-    let Addressed { needed, collectors } = find_addresses(builder, resource, secrets);
+    let Addressed { needed, collectors, has_unknown } = find_addresses(builder, resource, secrets);
     targets.retain(|target| !collectors.contains(&target.id));
     targets.extend(needed);
-    if has_unmanaged(&targets) {
+    let leaves_input = has_unknown || has_unmanaged(&targets);
+    if leaves_input {
         builder.topology.warn(UNKNOWN_ENDPOINT, &resource.address);
     }
-    resolve(builder, resource, &targets)
+    let mut needs = resolve(builder, resource, &targets);
+    needs.has_left_out |= leaves_input;
+    needs
 }
 
 /// Finds the resources whose addresses are in the configuration of a resource, or in the secrets that it reads.
@@ -125,9 +149,7 @@ fn find_addresses<'a>(builder: &mut Builder<'a, '_>, resource: &Resource<'a>, se
                 continue;
             }
             found.needed.extend(addressed);
-            if is_unknown {
-                builder.topology.warn(UNKNOWN_ENDPOINT, &resource.address);
-            }
+            found.has_unknown |= is_unknown;
         }
     }
     if has_collector {
@@ -160,8 +182,9 @@ struct NamedTarget<'a> {
 }
 
 /// Returns the services behind the resources that a client names, through DNS records and proxies.
-fn resolve<'a>(builder: &mut Builder<'a, '_>, client: &'a Resource<'a>, targets: &[&'a Resource<'a>]) -> Services {
+fn resolve<'a>(builder: &mut Builder<'a, '_>, client: &'a Resource<'a>, targets: &[&'a Resource<'a>]) -> Needs {
     let mut services = Services::new();
+    let mut has_left_out = false;
     let mut followed_records = HashSet::new();
     let mut pending = VecDeque::from_iter(targets.iter().map(|&named| NamedTarget { client, named }));
     while let Some(NamedTarget { client, named }) = pending.pop_front() {
@@ -171,6 +194,7 @@ fn resolve<'a>(builder: &mut Builder<'a, '_>, client: &'a Resource<'a>, targets:
             let mut destinations = ["records", "alias"].into_iter().flat_map(|key| target.values.get(key).strings());
             if destinations.any(|host| builder.addresses.has_unknown(host)) {
                 builder.topology.warn(UNKNOWN_ENDPOINT, &target.address);
+                has_left_out = true;
             }
             let is_new = followed_records.insert(target.id);
             if is_new {
@@ -185,9 +209,10 @@ fn resolve<'a>(builder: &mut Builder<'a, '_>, client: &'a Resource<'a>, targets:
             note_endpoint(builder, service, target, readers);
         } else if is_left_out(builder, target) {
             builder.topology.warn(UNKNOWN_ENDPOINT, &client.address);
+            has_left_out = true;
         }
     }
-    services
+    Needs { services, has_left_out }
 }
 
 /// Returns the services that the client of a read replica needs.
@@ -280,29 +305,36 @@ fn refers_to_endpoint(client: &Resource, target: &Resource, key: &str) -> bool {
     })
 }
 
-/// Returns, for each security group, the services whose ingress rules admit the members of that group.
-fn admitting(builder: &Builder) -> HashMap<ResourceId, Services> {
+/// Returns, for each security group, the resources whose ingress rules admit the members of that group.
+fn admitting(builder: &Builder) -> HashMap<ResourceId, Needs> {
     let plan = builder.plan;
     let links = &builder.links;
-    let mut members = HashMap::<_, Services>::new();
-    let mut admitting = HashMap::<_, Services>::new();
+    let mut members = HashMap::<_, Needs>::new();
+    let mut admitting = HashMap::<_, Needs>::new();
     for &resource in builder.services.keys() {
         for group in security_groups(builder, &plan.resources[resource.0]) {
-            members.entry(group).or_default().extend(behind(builder, resource));
+            members.entry(group).or_default().services.extend(behind(builder, resource));
+        }
+    }
+    for resource in plan.all(ResourceKind::Unknown) {
+        if UNKNOWN_STORES.split(' ').any(|prefix| resource.type_name.starts_with(prefix)) {
+            for group in security_groups(builder, resource) {
+                members.entry(group).or_default().has_left_out = true;
+            }
         }
     }
     let rules = plan.all(ResourceKind::SecurityRule).filter(|rule| rule.values.get("type").text() != Some("egress"));
     for rule in plan.all(ResourceKind::SecurityGroup).chain(rules) {
         let group = links.first(rule, &["security_group_id"], ResourceKind::SecurityGroup).unwrap_or(rule).id;
+        let Some(members) = members.get(&group) else { continue };
         let keys = ["ingress", "source_security_group_id", "referenced_security_group_id"];
         // A self-referencing security group gives no direction for a dependency.
         for client in
             links.find(rule, &keys, ResourceKind::SecurityGroup).into_iter().filter(|client| client.id != group)
         {
-            admitting
-                .entry(client.id)
-                .or_default()
-                .extend(members.get(&group).into_iter().flatten().take(MAX_NEEDS + 2));
+            let needs = admitting.entry(client.id).or_default();
+            needs.services.extend(members.services.iter().take(MAX_NEEDS + 2));
+            needs.has_left_out |= members.has_left_out;
         }
     }
     admitting
