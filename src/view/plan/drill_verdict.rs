@@ -60,7 +60,7 @@ fn tally(verdicts: &[Held]) -> String {
 }
 
 /// Words the measured recovery time, or why the drill does not show it.
-fn describe(report: &Report, finding: &RecoveryVerdict) -> String {
+pub(super) fn describe(report: &Report, finding: &RecoveryVerdict) -> String {
     let of_service = finding.service.map_or_default(|service| format!(" ({})", report.titled(service)));
     let recovery = match &finding.recovery {
         Ok(recovery) => recovery,

@@ -10,6 +10,7 @@
 pub(crate) mod drill_verdict;
 pub(crate) mod drilled;
 pub(crate) mod schedule;
+pub(crate) mod targets;
 mod user_impact;
 
 use super::csv;

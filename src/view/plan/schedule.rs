@@ -1,14 +1,11 @@
-//! The tables of a recovery plan for many services: who does what, and required against achieved RTO and RPO.
+//! The schedule of a recovery plan: who does what, and when.
 
 use crate::csv;
 use crate::failure::timeline::clock;
 use crate::failure::which::which;
 use crate::format::table::{Cell, Table};
-use crate::format::terms;
-use crate::objective::applications::{conditions, main_wait};
 use crate::objective::objectives::is_marked_untested;
 use hadr_core::phrase::some_of;
-use hadr_results::estate::{TargetResult, applications_of, requirements};
 use hadr_results::failure::schedule::{Activity, Schedule};
 use hadr_results::figure::amount::time;
 use hadr_results::{Held, Report, Verdict};
@@ -24,31 +21,6 @@ pub fn schedule_csv(report: &Report, when: Option<&str>) -> Result<String, Strin
         vec![task.team.clone(), task.person.to_string(), clock(task.from, 0), clock(task.to, 0), task.text.clone()]
     });
     Ok(csv::write("team,person,start,end,task", records))
-}
-
-/// Renders the required and the achieved RTO and RPO of each service that an objective names, as CSV. Times are
-/// h:mm:ss.
-pub fn targets_csv(report: &Report) -> String {
-    let mut applications = applications_of(report, &planned(report));
-    // Sort by recovery time. Times are not negative, so their bits sort in the same order. An unknown time goes last.
-    let recovery_time = |rto: &TargetResult| rto.value.map_or(u64::MAX, f64::to_bits);
-    applications
-        .sort_by_cached_key(|application| (application.rto.as_ref().map(recovery_time), application.name.clone()));
-    let requirements = requirements(report);
-    let mut records = Vec::new();
-    for application in &applications {
-        let Some(verdict) = application.verdict else { continue };
-        let mut record = vec![application.name.clone()];
-        for (target, without_end) in [(&application.rto, "never"), (&application.rpo, "all data")] {
-            record.extend(target.as_ref().map_or_default(|target| cells(target, without_end)));
-        }
-        let verdict = if application.is_at_risk() { Held::Undecided } else { verdict };
-        record.extend([terms::verdict_word(verdict), main_wait(application)].map(String::from));
-        record.push(conditions(application, &requirements));
-        records.push(record);
-    }
-    let header = "service,rto,recovery_time,rto_verdict,rpo,data_loss,rpo_verdict,verdict,main_wait,conditions";
-    csv::write(header, records.into_iter())
 }
 
 /// Returns the table of each person's tasks, or `None` unless there are several tasks.
@@ -87,16 +59,4 @@ fn waits_for_links(report: &Report, schedule: &Schedule) -> Option<String> {
 pub(crate) fn planned(report: &Report) -> Vec<&Verdict> {
     let applies = |objective: &&Verdict| objective.verdict != Held::Untested || is_marked_untested(objective);
     report.objectives.iter().filter(applies).collect()
-}
-
-/// Returns the limit, the figure and the verdict of a target. `without_end` is the word for an infinite figure.
-fn cells(target: &TargetResult, without_end: &str) -> [String; 3] {
-    let achieved = match target.value {
-        None => String::new(),
-        Some(f64::INFINITY) if target.is_unbounded_lag => "unbounded".into(),
-        Some(f64::INFINITY) => without_end.into(),
-        Some(seconds) => clock(seconds, 0),
-    };
-    let verdict = if target.is_at_risk() { Held::Undecided } else { target.verdict };
-    [target.limit.map_or_default(|limit| clock(limit, 0)), achieved, terms::verdict_word(verdict).into()]
 }

@@ -4,6 +4,7 @@ mod findings;
 mod judgment;
 mod named_failure;
 mod old_sheets;
+mod targets;
 
 use crate::support::{MustReplace, RunOptions, baseline, max_standard_errors, read, read_text, run, run_mean_times};
 use hadr::results::{Metric, Report, Row};
