@@ -46,3 +46,27 @@ fn the_standard_output_has_text_unless_it_is_named() {
     assert_says(&report("-o -"), &["<html"]);
     assert!(report("--format csv --bom").starts_with("\u{feff}variant,when"));
 }
+
+#[test]
+fn only_the_design_that_was_run_can_be_selected_in_a_saved_result() {
+    let directory = temp_dir();
+    let path = |name: &str| directory.path().join(name);
+    let hadr = |arguments: &str| hadr_in(directory.path(), arguments);
+    fs::write(path("s.yaml"), format!("{SHOP}what_if: {{four: {{services: {{web: {{instances: 4}}}}}}}}")).unwrap();
+    hadr("run s.yaml -o all.json").exits(0);
+    hadr("run s.yaml --variant baseline -o baseline.json").exits(0);
+    hadr("run s.yaml --variant four -o four.json").exits(0);
+    let text = |arguments: &str| hadr(&format!("report {arguments} --full")).exits(0).stdout;
+    assert_eq!(text("all.json --variant baseline"), text("baseline.json"));
+    assert_eq!(text("four.json --variant four"), text("four.json"));
+    #[cfg(feature = "charts")]
+    {
+        hadr("chart all.json availability --variant baseline -o selected.svg").exits(0);
+        hadr("chart baseline.json availability -o alone.svg").exits(0);
+        assert_eq!(fs::read_to_string(path("selected.svg")).unwrap(), fs::read_to_string(path("alone.svg")).unwrap());
+    }
+    for arguments in ["all.json --variant four", "four.json --variant baseline", "all.json -P services.web.instances=5"]
+    {
+        assert_says(&hadr(&format!("report {arguments}")).exits(2).stderr, &["name its scenario instead"]);
+    }
+}

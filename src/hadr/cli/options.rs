@@ -6,7 +6,10 @@ use super::{input, shard};
 use clap::Args;
 use hadr::scenario::Setting;
 use hadr::scenario::value::Span;
-use hadr::{Error, Model, Parameter, Shard, Study};
+use hadr::{Error, Model, Parameter, Report, Shard, Study};
+use hadr_core::phrase::quote;
+use hadr_results::failure::label::BASELINE;
+use hadr_view::design_title;
 use std::path::PathBuf;
 
 /// One design of a scenario file.
@@ -35,18 +38,44 @@ impl Selection {
         Model::parse_variant(file, bytes, self.variant.as_deref().unwrap_or_default(), &self.settings)
     }
 
-    /// Refuses the options that only a scenario can take.
-    pub fn check_saved_result(&self) -> Result<(), CommandError> {
-        if self.variant.is_some() || !self.settings.is_empty() {
-            return Err(CommandError::usage("`-P` and `--variant` cannot change a saved result: name its scenario"));
+    /// Applies the selection to a saved result. That has all figures only of the design that was run, so it is an error
+    /// to select or to make any other.
+    pub fn select_in_saved(&self, mut report: Report) -> Result<Report, CommandError> {
+        if !self.settings.is_empty() {
+            return Err(CommandError::usage("`-P` cannot change a saved result: name its scenario instead"));
         }
-        Ok(())
+        let Some(name) = self.variant.as_deref() else { return Ok(report) };
+        let is_reported = name == report.variant.as_deref().unwrap_or(design_title(BASELINE));
+        if !is_reported || !can_stand_alone(&report, name) {
+            return Err(CommandError::usage(format!(
+                "the saved result does not have the full figures of {}: name its scenario instead, or a result that \
+                 `hadr run` saved with the same `--variant`",
+                quote(name)
+            )));
+        }
+        if report.comparison.take().is_some() {
+            report.summaries = Default::default();
+            report.sampling.retain(|summary| summary.design.is_none());
+            if let Some(replay) = &mut report.replay {
+                replay.compared.clear();
+            }
+        }
+        Ok(report)
     }
 
     /// Works like [`Self::parse_one`], and prints the warnings.
     pub fn load_one(&self, file: &str, bytes: &[u8]) -> Result<Model, CommandError> {
         Ok(input::with_warnings(self.parse_one(file, bytes)?))
     }
+}
+
+/// Whether a result is still that of the design `name` without its comparison. That holds for a run of a baseline with
+/// its variants, but not for a sweep, a search or a comparison of files.
+fn can_stand_alone(report: &Report, name: &str) -> bool {
+    let Some(comparison) = &report.comparison else { return true };
+    let [first, others @ ..] = &comparison.designs[..] else { return false };
+    let are_variants = others.iter().all(|design| design.settings.is_empty() && design.title != name);
+    first.title == BASELINE && are_variants && report.optimization.is_none()
 }
 
 /// Changes to whole scenarios, for the commands that select no variant.

@@ -46,7 +46,7 @@ impl Report {
         let mut deck = Deck { before: before.transpose()?, changes: earlier::changes(&self.selection) };
         let bytes = Input::read(&self.file, &self.answers)?.advised();
         if let Some(report) = saved_result(&self.file, &bytes)? {
-            self.selection.check_saved_result()?;
+            let report = self.selection.select_in_saved(report)?;
             outputs.text_view = TextView::Saved;
             outputs.deck = Some(deck);
             return outputs.write_outputs(&report, &Analysis::Run).map(|()| ExitStatus::Success);
