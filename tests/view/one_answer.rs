@@ -40,7 +40,9 @@ fn html_rows(report: &Report) -> Vec<String> {
     for row in table.split("<tr").skip(1).filter(|row| row.contains("data-when")) {
         let text = without_tags(&format!("<tr{row}"));
         match rows.last_mut() {
-            Some(last) if row.contains("class=\"remark\"") || row.contains(">of them<") => *last += &text,
+            Some(last) if row.contains("class=\"remark\"") || row.contains(">of them<") || row.contains(">and<") => {
+                *last += &text
+            }
             _ => rows.push(text),
         }
     }

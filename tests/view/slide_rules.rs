@@ -398,3 +398,55 @@ fn a_miss_has_its_reason_in_a_few_words() {
     );
     assert_says(&Svg::new(chart(&report).losses()).title(), &["If Zurich is destroyed, "]);
 }
+
+/// The remote copy takes 1 TB / 100 Mbit/s = 22 h, and is the newer one for a part of each day.
+#[test]
+fn a_miss_that_depends_on_the_newest_backup_says_so() {
+    let report = mean_times(
+        "{hadr: 1, places: [hq, colo], links: {wan: {between: [hq, colo], bandwidth: 100 Mbit/s}},
+          users: {staff: {count: 10, enter: files}}, objectives: {back: {rto: 12 h, after: data}},
+          services: {files: {in: hq, data: {size: 1 TB, throughput: 500 MB/s}, restore: {duration: 1 h},
+            backups: {remote: {every: 1 day, keep: 30 days, in: colo}},
+            corruptions: {ransomware: {mtbf: 10 years, noticed_after: 4 h}}}},
+          what_if: {local: {services: {files: {backups: {local: {every: 1 day, keep: 14 days, in: hq}}}}}}}",
+    );
+    let words = Svg::new(chart(&report).of("back").designs()).words();
+    assert_eq!(words.matches("is the worst case: a failure just after backup remote").count(), 1, "{words}");
+    let timeline = Svg::new(chart(&report).timeline(None)).words();
+    assert_says(&timeline, &["corruption unnoticed 4 h", "misses RTO 12 h, counted from 4 h"]);
+}
+
+#[test]
+fn the_users_of_each_unit_stand_beside_their_own_time() {
+    let report = mean_times(
+        "{hadr: 1, services: {db: {mttr: 2 h, health_check: none}},
+          users: {orders: {rate: 800 writes/s, enter: db}, reports: {rate: 50 requests/s, enter: db}}}",
+    );
+    assert_says(&Svg::new(chart(&report).losses()).words(), &["50 requests/s 2 h + 800 writes/s 2 h"]);
+    assert_says(&hadr_view::failures(&report, false), &["50 requests/s 2 h and 800 writes/s 2 h"]);
+}
+
+/// 1,200 requests/s are 150% of two servers, and 60% of the five that the pool grows to.
+#[test]
+fn a_refused_peak_that_a_scale_out_ends_is_drawn_over_time() {
+    let report = mean_times(
+        "{hadr: 1, places: [east, west], users: {shoppers: {rate: 1200 requests/s, enter: app@east, fallback: app@west}},
+          services: {app: {capacity_each: 400 requests/s, overload: refuse,
+            in_each: {east: {instances: 6}, west: {instances: 2, autoscale: {max: 5, delay: 5 min}}}}}}",
+    );
+    let svg = Svg::new(chart(&report).load(Some("site east")));
+    assert_says(&svg.title(), &["from 0% to 150%; then 60%"]);
+    assert_says(&svg.words(), &["West's app servers: 150%"]);
+}
+
+#[test]
+fn a_loss_that_another_objective_judges_is_not_called_uncovered() {
+    let text = "{hadr: 1, places: [east, west], users: {staff: {count: 10, enter: db}},
+        services: {db: {in: east, instances: 2, failover: {voters: managed, replication: synchronous},
+          copies: {dr: {in: west, lag: 10 s}}}},
+        objectives: {node: {rpo: 0 s, after: instance}, region: {rpo: 1 min, after: [site, disaster]}}}";
+    let words = |text: &str| Svg::new(chart(&mean_times(text)).objectives()).words();
+    assert_omits(&words(text), &["of writes are lost"]);
+    let alone = text.must_replace(", region: {rpo: 1 min, after: [site, disaster]}", "");
+    assert_says(&words(&alone), &["10 s of writes are lost"]);
+}

@@ -14,7 +14,7 @@ pub(super) struct Row {
     pub down_for: String,
     pub data_loss: String,
     pub load: String,
-    /// The words of the lines for the users who wait longer.
+    /// The words of the lines for the users who wait longer, or are counted in another unit.
     pub of_them: String,
     pub sentences: String,
 }
@@ -37,7 +37,7 @@ pub(super) fn table(report: &Report) -> (Vec<Row>, String) {
         let is_note = ["…", "No impact", "Harmful", "The only site", "No objective covers", "Times are"];
         if !notes.is_empty() || is_note.iter().any(|start| line[2..].starts_with(start)) {
             notes += line;
-        } else if line.starts_with("    of them  ") {
+        } else if line.starts_with("    of them  ") || line.starts_with("    and  ") {
             let row = rows.last_mut().expect("they are part of a row");
             row.of_them = words(&format!("{} {line}", row.of_them));
         } else if let Some(sentences) = line.strip_prefix("    ") {

@@ -36,7 +36,7 @@ pub(super) fn of_series(report: &Report, designs: &[Contender], series: &Series,
             bar.parts[0].color = palette::of_verdict((!is_ruled_out).then_some(held));
             bar.color = Some(bar.parts[0].color);
         }
-        let row = Row::new(design.title.clone(), bar);
+        let row = Row { remark: design.worst_backup_age(report, objective), ..Row::new(design.title.clone(), bar) };
         rows.push(Row { details: design.details(report, objective), is_bold: design.is_best, ..row });
     }
     slide.cautions.extend(key_to_marks([series]));

@@ -15,6 +15,7 @@ use hadr_results::comparison::series::{Point, Series};
 use hadr_results::estate::{guests, objective_label};
 use hadr_results::failure::overload::{OVERLOAD_THRESHOLD, utilization_text};
 use hadr_results::figure::amount::{beside, percent, yearly};
+use hadr_results::figure::failure_id::AFTER_BACKUP;
 use hadr_results::objective::decision::{Measured, decide};
 use hadr_results::{Comparison, Cost, Figure, Held, LostData, Metric, Report, Scorecard, Statistic, Summary, Verdict};
 use hadr_scenario::without_place;
@@ -128,10 +129,27 @@ impl<'a> Contender<'a> {
 
     /// What stands below its name, beside the bar of the objective `drawn`.
     pub fn details(&self, report: &Report, drawn: Option<&Verdict>) -> Vec<Label> {
-        let cost = self.cost().map(|cost| Label::plain(format!("{cost} a year")));
+        let has_outages = scorecards::cost(&self.card).and_then(Cost::expected).is_some();
+        let included = if has_outages { " with outage costs" } else { "" };
+        let cost = self.cost().map(|cost| Label::plain(format!("{cost} a year{included}")));
         let shows_load = drawn.is_some_and(|objective| objective.metric == Metric::Utilization);
         let problem = self.obstacle(report, drawn).or_else(|| self.overload(report).filter(|_| !shows_load));
         cost.into_iter().chain(problem).collect()
+    }
+
+    /// A sentence on the first of these objectives that is an unmet RTO whose worst case follows a backup. It is empty
+    /// if there is none.
+    pub fn worst_backup_age<'v>(&self, report: &Report, among: impl IntoIterator<Item = &'v Verdict>) -> String {
+        for objective in among.into_iter().filter(|one| one.metric == Metric::TimeToRecover) {
+            let phase = objective.worst_case().map_or("", |case| &case.id.variation().phase);
+            if let Some(figure) = self.unmet_figure(&objective.name).filter(|_| phase.starts_with(AFTER_BACKUP)) {
+                let phase = names::plain(report, &report.titled(phase));
+                return format!(
+                    "Its {figure} is the worst case: a failure{phase}. The restore depends on which copy is newest."
+                );
+            }
+        }
+        String::new()
     }
 
     /// The result of an objective that it does not meet.

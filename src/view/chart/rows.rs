@@ -160,6 +160,12 @@ impl<'a> Rows<'a> {
         slide.render(format, |area, body| self.draw(area, body))
     }
 
+    /// Whether any bar has a limit of its own that is on the axis.
+    pub fn shows_own_limits(&self) -> bool {
+        let reach = self.reach();
+        self.rows.iter().flat_map(|row| &row.bars).any(|bar| bar.limit.is_some_and(|limit| limit <= reach))
+    }
+
     fn parts(&self) -> impl Iterator<Item = &Part> {
         self.rows.iter().flat_map(|row| &row.bars).flat_map(|bar| &bar.parts)
     }

@@ -99,7 +99,8 @@ pub(crate) fn only_after(verdict: &Verdict) -> Option<String> {
 }
 
 /// Words the largest loss of data outside the scope of an RPO that is met, if it exceeds the target with mean times.
-pub(crate) fn uncovered_loss(report: &Report, verdict: &Verdict) -> Option<String> {
+/// A loss that one of the `others` judges is left out.
+pub(crate) fn uncovered_loss(report: &Report, verdict: &Verdict, others: &[Verdict]) -> Option<String> {
     if verdict.verdict != Held::Met || verdict.metric != Metric::DataLost {
         return None;
     }
@@ -112,10 +113,16 @@ pub(crate) fn uncovered_loss(report: &Report, verdict: &Verdict) -> Option<Strin
         failure.is_some_and(|failure| failure.is_standard() && failure.kind != kind && !failure.classes.contains(&kind))
     };
     let is_loss_of_service = |row: &Row| row.metric == Metric::DataLost && service.is_none_or(|name| row.of == *name);
-    let above_limit = report
-        .rows
-        .iter()
-        .filter(|row| is_loss_of_service(row) && row.value > verdict.limit && is_uncovered(&row.when));
+    let is_judged = |row: &Row| {
+        let failure = report.losses.iter().find(|failure| failure.name == row.when);
+        others.iter().filter(|other| other.metric == Metric::DataLost && !other.is_frequency()).any(|other| {
+            let only = other.figure.as_ref().and_then(|id| id.measure.only.as_ref());
+            only.is_none_or(|name| *name == row.of) && failure.is_some_and(|failure| selects(other, failure))
+        })
+    };
+    let above_limit = report.rows.iter().filter(|row| {
+        is_loss_of_service(row) && row.value > verdict.limit && is_uncovered(&row.when) && !is_judged(row)
+    });
     let worst = above_limit.max_by(|a, b| a.value.total_cmp(&b.value))?;
     let occasion = label::occasion(report, report.usual_name(&worst.when));
     let amount =

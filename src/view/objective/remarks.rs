@@ -88,7 +88,9 @@ pub(super) fn with_notes(
     if scope::passes_only_in_hours(objective) {
         texts.push(Effect::NotCovered.label("failures that begin outside its hours"));
     }
-    texts.extend(scope::uncovered_loss(report, objective).map(|loss| Effect::NotCovered.label(&loss)));
+    // On a slide, "not covered" would seem to contradict the bar of the objective that covers it.
+    let others = if selection == RemarkSelection::Slide { &report.objectives[..] } else { &[] };
+    texts.extend(scope::uncovered_loss(report, objective, others).map(|loss| Effect::NotCovered.label(&loss)));
     texts.extend(violations(report, objective).map(|violations| format!("it is {}", violations.how_often)));
     texts.extend(covered_incident(report, objective, selection));
     texts.extend(failure_in_maintenance(report, objective, selection));

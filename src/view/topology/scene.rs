@@ -93,10 +93,11 @@ impl<'a> Scene<'a> {
     pub fn caption(&self) -> String {
         if let Some(failure) = self.topology.failures.iter().find(|failure| Some(&*failure.when) == self.when) {
             let at = match &self.moment {
-                Some(moment) => format!("{}, when {}", time(moment.at), moment.text),
-                None => time(failure.at),
+                Some(moment) => format!("at {}, when {}", time(moment.at), moment.text),
+                // A time alone would read as that of the recovery.
+                None => format!("snapshot at {}", time(failure.at)),
             };
-            return format!("State {} (at {at})", terms::occasion(self.report, &failure.when));
+            return format!("State {} ({at})", terms::occasion(self.report, &failure.when));
         }
         let sites = self.topology.sites.iter().filter(|site| !site.external).count();
         let groups = self.state.services.values().flat_map(|service| &service.instances);

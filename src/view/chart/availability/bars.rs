@@ -145,7 +145,7 @@ pub(super) fn against_targets(report: &Report, entries: &[Entry], slide: &mut Sl
         bar.limit = axis.limit(entry).filter(|_| line.is_none());
         bar.interval = axis.deciding_interval(entry);
     }
-    if rows.rows.iter().any(|row| row.bars[0].limit.is_some()) {
+    if rows.shows_own_limits() {
         slide.subtitle.push("black marks are targets".into());
     }
     match line {
@@ -185,7 +185,7 @@ pub(super) fn by_cause(
         if let Some(first) = largest(causes).filter(|first| first.share >= LEAST_PART) {
             bar.aside = format!("{} {}", if first.share > 0.5 { "mostly" } else { "largest cause:" }, first.label());
         }
-        let row = Row::new(entry.name.clone(), bar);
+        let row = Row { remark: entry.remark.clone(), ..Row::new(entry.name.clone(), bar) };
         rows.push(Row { details: entry.details.clone(), is_bold: entry.is_bold, verdict: entry.verdict(), ..row });
     }
     slide.legend.push((GRAY, "other causes".into()));
@@ -236,7 +236,11 @@ pub(in crate::chart) fn cause_rows(causes: &[Cause], total: f64, text: &dyn Fn(f
 pub(in crate::chart) fn explain(report: &Report, entries: &[Entry], slide: &mut Slide) {
     let Some(first) = entries.first() else { return };
     match first.basis() {
-        Some(basis) => slide.cautions.extend(default_rates(basis, &|part| amount(first, part / basis.total()))),
+        // Below several rows, the amount of one would seem to be that of all.
+        Some(basis) if entries.len() > 1 => slide.cautions.extend(default_rates(basis, None)),
+        Some(basis) => {
+            slide.cautions.extend(default_rates(basis, Some(&|part: f64| amount(first, part / basis.total()))))
+        }
         None => slide.explain_rates(report),
     }
     let error = |entry: &Entry| {

@@ -21,6 +21,8 @@ use hadr_results::{Condition, FULL_SERVICE, Figure, FigureId, Held, Measure, Met
 pub(in crate::chart) struct Entry<'a> {
     pub name: String,
     pub details: Vec<Label>,
+    /// A sentence below its bar. It may be empty.
+    pub remark: String,
     pub figure: Figure,
     /// Among them are its causes and its distribution, as far as the result has them.
     pub rows: &'a [Row],
@@ -35,6 +37,8 @@ pub(in crate::chart) struct Entry<'a> {
     pub against_stated: Option<Held>,
     /// Whether the title is about it.
     pub is_bold: bool,
+    /// Whether the user has asked for its user group, among several.
+    pub is_chosen_group: bool,
 }
 
 pub(in crate::chart) struct Cause {
@@ -58,6 +62,7 @@ impl<'a> Entry<'a> {
         Self {
             name,
             details: Vec::new(),
+            remark: String::new(),
             figure,
             rows,
             objective: objective.cloned(),
@@ -66,6 +71,7 @@ impl<'a> Entry<'a> {
             stated: None,
             against_stated: None,
             is_bold: false,
+            is_chosen_group: false,
         }
     }
 
@@ -389,6 +395,7 @@ pub(super) fn of_designs<'a>(report: &Report, designs: &'a [Contender], series: 
         let cause = objective.and_then(|objective| card.main_causes.get(&objective.name)).filter(|_| rows.is_empty());
         entry.details.extend(cause.map(|cause| Label::plain(format!("mostly {}", names::plain(report, cause)))));
         entry.details.extend(design.details(report, objective));
+        entry.remark = design.worst_backup_age(report, card.unmet());
         entry.is_bold = design.is_best;
         entries.push(entry);
     }

@@ -154,7 +154,17 @@ impl<'a> Chart<'a> {
         }
         let error = self.unknown(entries.iter().flat_map(Entry::names));
         entries.retain(|entry| self.of.is_none() || entry.names().any(|name| self.is_of(name)));
+        self.mark_chosen_group(&mut entries);
         if entries.is_empty() { Err(error) } else { Ok(entry::by_subject(entries)) }
+    }
+
+    fn mark_chosen_group(&self, entries: &mut [Entry]) {
+        let all = self.report.downtime();
+        for entry in entries {
+            let group = &entry.figure.id.of;
+            entry.is_chosen_group =
+                group.as_ref().is_some_and(|name| self.is_of(name)) && all.iter().any(|other| other.id.of != *group);
+        }
     }
 
     /// ` (staff, calls)`, for a subtitle; empty if the result has no other user group or feature.
@@ -188,6 +198,7 @@ impl<'a> Chart<'a> {
         });
         let series = &all_series[0];
         let mut entries = entry::of_designs(report, &designs, series);
+        self.mark_chosen_group(&mut entries);
         let Some(first) = entries.first() else { return Ok(None) };
         let measure = &series.measure;
         let mut whose = String::new();

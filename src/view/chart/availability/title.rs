@@ -52,8 +52,11 @@ pub(super) fn add_alternatives(entries: &[Entry], own: &Entry, slide: &mut Slide
     let passing = with(Held::Met);
     let verb = slide.verb(Held::Met, passing.iter().any(|entry| entry.is_conditional));
     let best = others.iter().min_by(|a, b| a.figure.value.total_cmp(&b.figure.value));
+    let is_same = |other: &&Entry| other.availability() == own.availability() && other.downtime() == own.downtime();
     let clause = match (own.verdict(), &passing[..], best) {
-        (Some(Held::Met), ..) | (.., None) => return,
+        (.., None) => return,
+        (Some(Held::Met), ..) if others.iter().all(is_same) => "no alternative changes it".into(),
+        (Some(Held::Met), ..) => return,
         (_, [only], _) => format!("{} {verb} it", quoted(only)),
         (_, all, _) if all.len() == others.len() => format!("every alternative {verb} it"),
         (_, [_, ..], _) => format!("each of {} alternatives {verb} it", passing.len()),
@@ -77,7 +80,7 @@ fn whose(report: &Report, entries: &[Entry], entry: &Entry) -> String {
         feature => feature.map_or_default(|feature| format!(" of “{feature}”")),
     };
     let has_peers = entries.iter().any(|other| other.feature() == entry.feature() && other.figure.id.of != id.of);
-    if let Some(group) = id.of.as_ref().filter(|_| has_peers) {
+    if let Some(group) = id.of.as_ref().filter(|_| has_peers || entry.is_chosen_group) {
         text += &format!(" for {}", names::plain(report, &report.titled(group)));
     }
     let counted = counted(&id.measure);
@@ -105,16 +108,22 @@ fn of_passes(report: &Report, entries: &[Entry], slide: &mut Slide) {
     let is_conditional = passing.iter().any(|entry| entry.is_conditional);
     let verb = slide.verb(Held::Met, is_conditional);
     let mark = if is_conditional { "*" } else { "" };
+    // "Their targets" would seem to include those that are missed.
+    let are_all_met = report.objectives.iter().all(|objective| objective.verdict == Held::Met);
+    let targets = if are_all_met { "targets" } else { "availability targets" };
     let mut title = match passing[..] {
         [only] => format!("Availability{} {verb} its target", whose(report, entries, only)),
-        [one, other] => capitalized(&format!("{} and {} meet{mark} their targets", name(one), name(other))),
+        [one, other] => capitalized(&format!("{} and {} meet{mark} their {targets}", name(one), name(other))),
         _ => format!("All {} availabilities with a target meet{mark} it", passing.len()),
     };
     let worst = entries.iter().min_by(|a, b| b.figure.value.total_cmp(&a.figure.value));
     if let Some(worst) = worst.filter(|worst| worst.verdict().is_none()) {
+        let counts_all = |entry: &Entry| counted(&entry.figure.id.measure).is_empty();
+        let is_wider = counts_all(worst) && !passing.iter().any(|entry| counts_all(entry));
+        title += if is_wider { "; over all hours, " } else { "; " };
         title += &match worst.downtime() {
-            Some(downtime) => format!("; downtime of {} is {downtime} a year", name(worst)),
-            None => format!("; that of {} is {}", name(worst), worst.availability()),
+            Some(downtime) => format!("downtime of {} is {downtime} a year", name(worst)),
+            None => format!("that of {} is {}", name(worst), worst.availability()),
         };
     }
     slide.set_title(title);

@@ -26,11 +26,10 @@ pub(super) fn render(
     let shown = &rises[..rises.len().min(COLORS.len())];
     slide.noun = "pool";
     slide.omit(rises.len() - shown.len());
-    let points = |rise: &Rise| Vec::from_iter(rise.pool.series.iter().map(|point| (point.at, point.pressure())));
     let first = &shown[0];
     let stages = &first.pool.stages;
     let changes = Vec::from_iter(
-        points(first).array_windows().filter(|[(_, before), (_, after)]| before != after).map(|&[_, (at, _)]| at),
+        first.curve.array_windows().filter(|[(_, before), (_, after)]| before != after).map(|&[_, (at, _)]| at),
     );
     let end = Some(last_change(&changes, repair).max(stages.peak.at)).filter(|end| *end > 0.0).unwrap_or(60.0);
     let window = -0.08 * end..1.15 * end;
@@ -38,7 +37,8 @@ pub(super) fn render(
     if stages.during.pressure() > 0.0 {
         slide.extend_title(&format!("then {}", first.text(stages.during.pressure())));
     }
-    let peaks = shown.iter().map(|rise| rise.pool.stages.peak.pressure());
+    let peaks =
+        shown.iter().map(|rise| rise.pool.stages.peak.pressure().max(if rise.has_peak { rise.after } else { 0.0 }));
     let top = 1.15 * peaks.chain(lines.iter().map(|line| line.value)).fold(0.0, f64::max);
     let y = Scale::linear("", 0.0..top, if first.has_capacity() { percent } else { count });
     slide.render(format, |area, body| {
@@ -49,10 +49,10 @@ pub(super) fn render(
             plot.y_line(line)?;
         }
         for (rise, color) in shown.iter().zip(COLORS).rev() {
-            plot.curve(&clip(&points(rise), &window), color)?;
+            plot.curve(&clip(&rise.curve, &window), color)?;
         }
         for (rank, (rise, color)) in shown.iter().zip(COLORS).enumerate() {
-            let visible = clip(&points(rise), &window);
+            let visible = clip(&rise.curve, &window);
             let Some(&peak) = visible.iter().rev().max_by(|a, b| a.1.total_cmp(&b.1)) else { continue };
             let letters = Letters { color, ..BOLD };
             let text = format!("{}: {}", letters.name(&rise.name.bare, 400.0), rise.text(peak.1));

@@ -12,7 +12,7 @@ use crate::failure::alike::group_alike;
 use crate::failure::phases::phases;
 use crate::failure::{backlog, scope};
 use hadr_core::phrase::{some_of, truncate};
-use hadr_results::effect::FailureSummary;
+use hadr_results::effect::{FailureSummary, Onset, Symptom};
 use hadr_results::figure::amount::time;
 use hadr_results::{Course, Held, Kind, Redistribution, Report, RtoMark};
 
@@ -21,6 +21,8 @@ const DEADLINES: usize = 2;
 const COMPONENTS: usize = 3;
 /// A phase below this share of the recovery would be a line.
 const SHORTEST: f64 = 0.004;
+/// An RTO says when its clock starts if that is after this share of the time until its line.
+const LATE: f64 = 0.02;
 /// A deadline beyond this many times the recovery would squeeze it into a few pixels, and stays off the axis.
 const STRETCH: f64 = 8.0;
 
@@ -57,6 +59,12 @@ impl Chart<'_> {
             rows.splice(0..0, components(report, course));
         }
 
+        if let Symptom::Down { onset: Onset::After(seconds), .. } = summary.impact().symptoms[0].symptom
+            && summary.failure.kind == Kind::Data
+        {
+            rows.insert(0, row("corruption unnoticed".into(), &[[0.0, seconds]], GRAY));
+        }
+
         let end = if end > 0.0 { end } else { 60.0 };
         let lines = deadlines(report, load, if is_endless { f64::MAX } else { STRETCH * end }, &mut slide);
         let longest = 1.15 * lines.iter().map(|line| line.value).fold(end, f64::max);
@@ -83,8 +91,13 @@ fn deadlines(report: &Report, load: &Redistribution, latest: f64, slide: &mut Sl
     rtos.sort_by(|a, b| a.verdict.rank().cmp(&b.verdict.rank()).then(a.limit.total_cmp(&b.limit)));
     let mut lines = Vec::new();
     for rto in rtos.into_iter().take(DEADLINES) {
-        let line = Limit { value: rto.from + rto.limit, label: deadline(report, rto, slide) };
+        let mut line = Limit { value: rto.from + rto.limit, label: deadline(report, rto, slide) };
         if line.value <= latest {
+            // The label of an RTO with a clock of its own already has both times.
+            let has_clock = report.objective(&rto.objective).is_some_and(|one| !scope::clock(one).is_empty());
+            if !has_clock && rto.from > LATE * line.value {
+                line.label += &format!(", counted from {}", time(rto.from));
+            }
             lines.push(line);
         } else {
             slide.cautions.push(line.label);

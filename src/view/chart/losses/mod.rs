@@ -152,7 +152,7 @@ fn cells(report: &Report, row: &EffectRow, unit: &str) -> Row {
     let mut text = row.text(unit);
     let is_takeover = |load: &LoadTakeover| matches!(load.receiver, Receiver::Instance(_)) && load.per_server.is_none();
     if row.impact.load.as_ref().is_some_and(|load| is_takeover(load) && load.utilization.is_none()) {
-        text.load = "another server takes over".into();
+        text.load = if row.is_single_point() { "only a partial takeover" } else { "another server takes over" }.into();
     }
     let failures = Vec::from_iter(row.failures.iter().map(|account| account.usual().failure));
     let name = match failures[..] {
@@ -178,7 +178,12 @@ fn cells(report: &Report, row: &EffectRow, unit: &str) -> Row {
     }
     let plain = |text: &String| names::plain(report, text);
     let color = row.unmet().map(|judged| palette::of_verdict(Some(judged.verdict)));
+    let mut further_cells = Vec::new();
+    for wait in &text.other_units {
+        further_cells.push(["", &format!("+ {}", wait.users), &wait.down_for, "", ""].map(String::from));
+    }
     Row {
+        further_cells,
         mark: color.or((row.stands_out() || row.is_overloaded()).then_some(OCHER)),
         name,
         cells: [&text.how_often, &text.users, &text.down_for, &text.data_loss, &text.load].map(plain),

@@ -25,6 +25,8 @@ pub(super) struct Row {
     pub name: String,
     /// Below the `headings`. The last is the load.
     pub cells: [String; 5],
+    /// A line below these for the users of each further unit.
+    pub further_cells: Vec<[String; 5]>,
     /// Before the failure, and at the peak.
     pub utilization: Option<[f64; 2]>,
     pub sentences: Vec<String>,
@@ -41,7 +43,7 @@ impl Row {
     }
 
     fn height(&self) -> f64 {
-        ROW + LINE * self.lines().len() as f64
+        ROW + LINE * (self.further_cells.len() + self.lines().len()) as f64
     }
 }
 
@@ -57,7 +59,8 @@ pub(super) fn draw_table(rows: &[Row], headings: [&str; 5], frame: Frame, paper:
     let columns = Vec::from_iter((0..headings.len()).filter(|&at| rows.iter().any(|row| !row.cells[at].is_empty())));
     let bar = if rows.iter().any(|row| row.utilization.is_some()) { BAR + 12.0 } else { 0.0 };
     let width = |at: usize| {
-        let cells = rows.iter().map(|row| TEXT.width(&row.cells[at]));
+        let lines = rows.iter().flat_map(|row| row.further_cells.iter().chain([&row.cells]));
+        let cells = lines.map(|cells| TEXT.width(&cells[at]));
         cells.fold(NOTE.width(&headings[at]), f64::max).min(NAMES) + if at + 1 == headings.len() { bar } else { 0.0 }
     };
     let figures: f64 = columns.iter().map(|&at| width(at) + GAP).sum();
@@ -83,7 +86,7 @@ pub(super) fn draw_table(rows: &[Row], headings: [&str; 5], frame: Frame, paper:
     write_row(("If this fails", NOTE), &headings, NOTE, top - HEADINGS / 2.0, paper);
     for row in rows {
         paper.line(vec![(left, top), (right, top)], 1.0, GRID);
-        let y = top + (padding + ROW) / 2.0;
+        let mut y = top + (padding + ROW) / 2.0;
         write_row((&row.name, BOLD), &row.cells, TEXT, y, paper);
         if let Some([before, peak]) = row.utilization {
             let x = |share: f64| right - BAR + BAR * (share / axis_end).min(1.0);
@@ -91,6 +94,10 @@ pub(super) fn draw_table(rows: &[Row], headings: [&str; 5], frame: Frame, paper:
                 paper.rectangle([x(0.0), x(share)], [y - 8.0, y + 8.0], color);
             }
             paper.line(vec![(x(1.0), y - 12.0), (x(1.0), y + 12.0)], 2.0, INK);
+        }
+        for cells in &row.further_cells {
+            y += LINE;
+            write_row(("", BOLD), cells, TEXT, y, paper);
         }
         for (line, (text, letters)) in positions(row.lines()) {
             paper.text(&text, (left + GAP, y + 3.0 + LINE * (line + 1.0)), At::Left, letters);

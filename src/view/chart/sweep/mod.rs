@@ -214,7 +214,7 @@ fn plateau(designs: &[Contender], series: &Series) -> Option<String> {
     let basis = total.basis.as_deref().filter(|basis| basis.assumed > basis.total() / 2.0)?;
     let amount = |share: f64| time(series.measure.seconds(share));
     let is_time = series.measure.is_annual() && series.measure.conditions.is_empty() && !series.is_weighted();
-    default_rates(basis, &|part| format!("{} a year", amount(part))).filter(|_| is_time)
+    default_rates(basis, Some(&|part: f64| format!("{} a year", amount(part)))).filter(|_| is_time)
 }
 
 struct Parameter<'a> {

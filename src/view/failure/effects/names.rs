@@ -5,7 +5,7 @@
 
 use crate::failure::alike::and_like_it;
 use hadr_core::lists::distinct;
-use hadr_core::phrase::some_of;
+use hadr_core::phrase::{length, some_of};
 use hadr_results::effect::{FailureSummary, ImpactClass};
 use hadr_results::failure::label::{site, titled_subject};
 use hadr_results::failure::repeated::others;
@@ -70,7 +70,9 @@ impl<'a> Names<'a> {
                 _ => texts.push(name.text()),
             }
         }
-        let list = some_of(texts, NAMED);
+        // One further name is given if that takes no more room than its count.
+        let [counted, named] = [NAMED, NAMED + 1].map(|most| some_of(&texts, most));
+        let list = if texts.len() == NAMED + 1 && length(&named) <= length(&counted) { named } else { counted };
         if unnamed > 0 { format!("{list} and {} like them", others(unnamed)) } else { list }
     }
 

@@ -1,7 +1,7 @@
 //! The table "If this fails", and its complete form with a row for each start of each failure.
 
 use super::row::{EffectRow, common_unit};
-use super::text::{LongerWait, RowText, headings};
+use super::text::{RowText, Wait, headings};
 use super::{Effects, judged};
 use crate::failure::alike::and_like_it;
 use crate::format::block::REST;
@@ -14,6 +14,8 @@ use hadr_results::figure::amount::{reads_longer, time};
 
 /// The name of a line for some of the users of the row above it.
 const OF_THEM: &str = "    of them";
+/// The name of a line for further users, who are counted in another unit.
+const AND: &str = "    and";
 
 impl TextStyle {
     /// The table of failures, which is complete before the annual estimate is.
@@ -96,14 +98,15 @@ fn ink(row: &EffectRow) -> Ink {
     }
 }
 
-/// Adds a row, and a line for each longer wait. The sentences follow the last of these.
+/// Adds a row, and a line for each other wait. The sentences follow the last of these.
 fn add(table: &mut Table, when: &str, name: Cell, row: &EffectRow, text: RowText) {
-    let RowText { how_often, users, down_for, data_loss, load, longer_waits, mut sentences, miss } = text;
+    let RowText { how_often, users, down_for, data_loss, load, longer_waits, other_units, mut sentences, miss } = text;
     let load = Cell::new(load, if row.is_overloaded() { Ink::Bad } else { Ink::Plain });
     let mut cells = vec![name, how_often.into(), users.into(), down_for.into(), data_loss.into(), load];
-    for LongerWait { users, down_for, cause } in longer_waits {
+    let longer_waits = longer_waits.into_iter().map(|wait| (OF_THEM, wait));
+    for (name, Wait { users, down_for, cause }) in longer_waits.chain(other_units.into_iter().map(|wait| (AND, wait))) {
         table.failure_row(when, cells, "");
-        cells = [OF_THEM, "", &users, &down_for, "", cause].map(Cell::from).into();
+        cells = [name, "", &users, &down_for, "", cause].map(Cell::from).into();
     }
     sentences.extend(miss);
     table.failure_row(when, cells, &sentences.join(" "));

@@ -44,14 +44,16 @@ pub(crate) struct RowText {
     pub data_loss: String,
     pub load: String,
     /// Those of the users who wait longer than [`Self::down_for`]. Each of these includes the users of the next.
-    pub longer_waits: Vec<LongerWait>,
+    pub longer_waits: Vec<Wait>,
+    /// The waits of the affected users who are counted in another unit. These are not among the [`Self::users`].
+    pub other_units: Vec<Wait>,
     pub sentences: Vec<String>,
     /// The last sentence, on the objectives that the row misses or may miss.
     pub miss: Option<String>,
 }
 
-/// The cells of a line below a row, for those of its users who wait longer.
-pub(crate) struct LongerWait {
+/// The cells of a line below a row, for some users with their own time.
+pub(crate) struct Wait {
     pub users: String,
     pub down_for: String,
     /// Why they wait, in the column of the load. It is empty unless they wait for capacity.
@@ -139,13 +141,14 @@ impl EffectRow<'_> {
             }),
             load,
             longer_waits,
+            other_units: self.other_units(),
             sentences,
             miss: self.miss(),
         }
     }
 
     /// Words the cell "users". If the affected users have several units, the cell has only the users to which the cell
-    /// "down for" applies, and a sentence gives the others.
+    /// "down for" applies, and [`Self::other_units`] gives the others.
     fn users(&self, unit: &str) -> String {
         let impact = &self.impact;
         let affected_unit = impact.symptoms[0].symptom.affected().map(|who| who.first().unit);
@@ -171,14 +174,26 @@ impl EffectRow<'_> {
     }
 
     /// Words the lines for the users who wait longer than the cell "down for" says.
-    fn longer_waits(&self) -> Vec<LongerWait> {
+    fn longer_waits(&self) -> Vec<Wait> {
         let Some(who) = self.impact.symptoms[0].symptom.affected() else { return Vec::new() };
         if self.shows_other_start(who) {
             return Vec::new();
         }
-        let line =
-            |step: &RecoveryStep| LongerWait { users: count(step.users), down_for: self.wait_text(step), cause: "" };
+        let line = |step: &RecoveryStep| Wait { users: count(step.users), down_for: self.wait_text(step), cause: "" };
         who.longer_steps().map(line).collect()
+    }
+
+    /// Words the lines for the users who are counted in another unit than those of the cell "users".
+    fn other_units(&self) -> Vec<Wait> {
+        let Some(who) = self.impact.symptoms[0].symptom.affected().filter(|who| !self.shows_other_start(who)) else {
+            return Vec::new();
+        };
+        let line = |step: &RecoveryStep| Wait {
+            users: with_unit(step.users, step.unit),
+            down_for: self.wait_text(step),
+            cause: "",
+        };
+        who.further_parts().iter().filter(|step| step.unit != who.first().unit).map(line).collect()
     }
 
     /// Whether the cell "down for" has the wait of a worse start. The times in `who` are those of the usual start.
@@ -259,18 +274,13 @@ impl EffectRow<'_> {
             _ => {}
         }
         let mut others = Vec::new();
-        // The longer waits in the unit of the cell have their own lines, unless the cell is about another start.
-        for step in who.further_parts().iter().filter(|step| is_other_start || step.unit != who.first().unit) {
+        // The other waits have their own lines, unless the cell is about another start.
+        for step in who.further_parts().iter().filter(|_| is_other_start) {
             let duration = duration_text(step.seconds, notice.is_bound() || step.is_bound);
             others.push(format!("{duration} for {}", step.who()));
         }
         if !others.is_empty() {
-            let opening = match notice.symptom {
-                _ if is_other_start => "It then lasts",
-                Symptom::Down { .. } => "The outage lasts",
-                _ => "That lasts",
-            };
-            sentences.push(format!("{opening} {}.", others.join(", and ")));
+            sentences.push(format!("It then lasts {}.", others.join(", and ")));
         }
         if let Starts::UsualOr(worst, start) = notice.starts
             && reads_longer(worst, wait)
