@@ -60,7 +60,7 @@ fn the_question_reaches_run_with_the_line_that_settles_it() {
         std::fs::write(directory.path().join("s.yaml"), format!("{scenario}{objectives}")).unwrap();
         hadr_in(directory.path(), "run s.yaml")
     };
-    let words = ["INCONCLUSIVE", "the model of bus-dual is incomplete", "kafkanodepools", "accepts: [model_limits]"];
+    let words = ["INCONCLUSIVE", "The model of bus-dual is incomplete", "kafkanodepools", "accepts: [model_limits]"];
     assert_says(&run("").exits(5).stdout, &words);
     run(", accepts: [model_limits]").exits(0);
 }

@@ -50,7 +50,8 @@ fn a_variant_passes_only_without_the_guess() {
   slow: {people: {team: {notice: 4 h}}}";
     let result = json(hadr(variants, "run a.yaml --format json").exits(5));
     assert_eq!(of_designs(&result["comparison"]["designs"]), [UNPROVEN, UNPROVEN, ["met"; 3], ["met"; 3], LATE]);
-    assert_says(&hadr(variants, "run a.yaml").stdout, &["UNPROVEN a larger team", "PASS measured"]);
+    let rows = ["a larger team 0 4 h OPEN 3 h OPEN UNPROVEN", "measured 0 4 h 3 h PASS"];
+    assert_says(&hadr(variants, "run a.yaml").stdout, &rows);
 }
 
 #[test]
