@@ -4,7 +4,7 @@ use super::json;
 use crate::support::{SHIPPED_MODELS, designs, files, read_text, run_mean_times, without_replay};
 use hadr::Report;
 use hadr::scenario::{Design, Scenario};
-use hadr_results::figure::amount::time;
+use hadr_core::numerals::duration;
 use hadr_scenario::query::find::zones;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -165,7 +165,7 @@ fn fill(template: &str, entry: &Value) -> String {
     let mut filled = template.replace("{subject}", &subject).replace("{fate}", &word(&entry["fate"]).replace('_', " "));
     for key in ["missing", "diverged"] {
         if let Some(seconds) = entry[key].as_f64() {
-            filled = filled.replace(&format!("{{{key}}}"), &time((10.0 * seconds).round() / 10.0));
+            filled = filled.replace(&format!("{{{key}}}"), &duration((10.0 * seconds).round() / 10.0, 2));
         }
     }
     for (key, value) in entry.as_object().expect("an object") {
