@@ -80,7 +80,9 @@ fn tabulated_and_plotted_values_are_those_of_a_direct_run() {
         let model = model(&generate(seed));
         let mut judged = 0;
         let report = Study::new(&model).threads(1).run().expect("a report");
-        let table = view::full(&report, false);
+        let full = view::full(&report, false);
+        // The grid of objectives comes first, and the table with the downtime of each feature last.
+        let (_, table) = full.rsplit_once("\nDESIGNS").expect(&full);
         let svg = Svg::new(Chart::new(&report, Format::Svg).of("find").availability(false));
         for design in report.comparison.as_ref().unwrap().designs.iter().skip(1) {
             let direct = Study::new(&model.variant(&design.title).unwrap()).threads(1).run().unwrap();
@@ -107,7 +109,7 @@ fn tabulated_and_plotted_values_are_those_of_a_direct_run() {
             }
             let [checkout, find] =
                 ["checkout", "find"].map(|name| worst(&direct, name)).map(|row| yearly(row.value, row.interval).time);
-            let line = super::line(&table, &format!("  {}  ", design.title));
+            let line = super::line(table, &format!("  {}  ", design.title));
             assert!(line.contains(&checkout) && line.contains(&find), "{checkout} and {find} in {table}");
             let words = svg.words();
             let (_, row) = words.split_once(&format!(" {} ", design.title)).expect(&words);

@@ -94,7 +94,7 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
     }
     // 25,000 and then 50,000 users share 8 servers.
     assert_says(&text, &["47% → 94%", "25,000 users move from front-end@lisbon to front-end@porto"]);
-    assert!(text.lines().count() <= 76, "{text}");
+    assert!(text.lines().count() <= 77, "{text}");
     let full = hadr_view::TextStyle::new(false).overview(&report);
     assert_says(&full, &["meets all objectives: baseline"]);
     assert!(full.lines().count() < 1000, "{}", full.lines().count());

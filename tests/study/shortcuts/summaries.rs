@@ -48,7 +48,7 @@ fn only_a_variant_that_fails_is_left_without_a_proof() {
         let (baseline, report) = in_parts(&model, &Analysis::Run, 1);
         assert_eq!(verdicts_of_variant(&report), verdicts);
         let summary = style.answer(&report);
-        assert_eq!(summary.contains("misses at least “headroom”"), verdicts[1] == Held::Missed, "{summary}");
+        assert_eq!(summary.contains("? not tested to the end"), verdicts[1] == Held::Missed, "{summary}");
         assert!(baseline.comparison.is_none() && summary.starts_with(&style.answer_before_variants(&baseline)));
         assert_eq!(summary, style.answer(&in_parts(&model, &Analysis::Run, 4).1));
 
@@ -141,5 +141,6 @@ objectives: {headroom: {utilization: 80%}, back: {rto: 40 min}}
 what_if: {lean: {services: {web: {instances: 2}}}}",
     );
     let summary = TextStyle::new(false).answer(&in_parts(&model, &Analysis::Run, 1).1);
-    assert!(summary.contains("misses at least “headroom”") && !summary.contains("better:"), "{summary}");
+    assert_says(&summary, &["min ? 40 min", "150% FAIL", "? not tested to the end"]);
+    assert!(!summary.contains("better"), "{summary}");
 }
