@@ -449,6 +449,31 @@ fn a_target_is_cleared_and_stated_again_alone() {
 }
 
 #[test]
+fn an_edit_leaves_the_same_rtos_untested_as_the_corrected_list() {
+    let list = |rows: &str| format!("Application,Tier,RTO,RPO,Recovery time\nerp,1,4 h,1 h,1 h\n{rows}\n");
+    let untested = |served: &Served| {
+        let model = served.model();
+        let objectives = model.design().scenario.objectives.values();
+        BTreeSet::from_iter(objectives.filter_map(|one| Some(format!("{:?}: {}", one.subjects(), one.untested()?))))
+    };
+    for (rows, field, value, corrected, count) in [
+        ("wiki,3,,,1 h", "rpo", "2 days", "wiki,3,,2 days,1 h", 1),
+        ("wiki,3,,2 days,1 h", "rpo", "", "wiki,3,,,1 h", 0),
+        ("wiki,3,9 h,2 days,1 h", "rto", "", "wiki,3,,2 days,1 h", 1),
+        ("wiki,3,,2 days,1 h", "rto", "n/a", "wiki,3,n/a,2 days,1 h", 0),
+        ("wiki,3,n/a,2 days,1 h", "rpo", "3 days", "wiki,3,n/a,3 days,1 h", 0),
+        ("wiki,3,,2 days,1 h", "tier", "4", "wiki,4,,2 days,1 h", 1),
+        ("wiki,3,,2 days,1 h", "tier", "1", "wiki,1,,2 days,1 h", 0),
+        ("wiki,3,,1 h,1 h\nblog,3,,1 h,1 h", "rto", "9 h", "wiki,3,9 h,1 h,1 h\nblog,3,,1 h,1 h", 0),
+    ] {
+        let mut edited = Served::new(&list(rows));
+        edited.enter("wiki", field, value);
+        let expected = untested(&Served::new(&list(corrected)));
+        assert_eq!((untested(&edited), expected.len()), (expected, count), "{corrected}");
+    }
+}
+
+#[test]
 fn a_title_is_on_both_sides_of_before_and_after() {
     let mut served = Served::new(FIVE);
     served.make("Title", &json!({"kind": "trial", "variant": "", "settings": ["title=\"Board\""]})).unwrap();

@@ -33,7 +33,7 @@ use hints::Hints;
 pub use kept::add_kept_choices;
 use parse::BadLine;
 use sheets::{Choices, Mistakes, Outcome, Search};
-pub use sheets::{TIER_TARGETS, has_list, survey};
+pub use sheets::{TIER_TARGETS, has_list, missing_rto_reason, survey};
 use std::collections::BTreeSet;
 use topology::Topology;
 use warnings::list;

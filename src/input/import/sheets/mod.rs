@@ -28,7 +28,7 @@ pub(super) use data::choices::{Choices, check_choices};
 pub(super) use data::mistakes::Mistakes;
 use data::sheet::Sheet;
 pub(super) use list::dependencies::connect_services;
-pub use list::tier_targets::TIER_TARGETS;
+pub use list::tier_targets::{TIER_TARGETS, missing_rto_reason};
 use list::{applications, dependencies, evidence, order, ranges, sites, teams, tier_targets};
 pub(super) use output::account::describe;
 use output::proposal::Proposal;

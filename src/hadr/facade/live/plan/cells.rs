@@ -7,7 +7,7 @@
 use super::field::Field;
 use super::guesses::{self, guess_at, is_same_path};
 use super::revision::{BY_HAND, Revision, setting};
-use super::{doubts, needs, protection, targets, tiers};
+use super::{doubts, missing_rtos, needs, protection, targets, tiers};
 use hadr_core::phrase::quote;
 use hadr_core::value::{Law, Span};
 use hadr_results::figure::amount::hours;
@@ -15,6 +15,9 @@ use hadr_scenario::Design;
 use hadr_scenario::model::{Failover, Replication};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
+
+/// The entry which says that an application needs no such target.
+const NO_TARGET: &str = "n/a";
 
 /// A time in the scenario that a cell stands for.
 struct TimeCell {
@@ -143,16 +146,18 @@ pub(super) fn set(revision: Revision, name: &str, field: Field, new: &str) -> Re
         Field::Work | Field::Lag | Field::Interval => set_time(revision, name, field, parse_time(new)?),
         // A time is set even if it is unchanged, since that confirms a guess. Any other unchanged cell needs no edit.
         _ if old == new => Ok(revision),
-        Field::Tier => tiers::set(revision, name, new),
+        Field::Tier => missing_rtos::around(revision, |revision| tiers::set(revision, name, new)),
         Field::Needs => needs::set(revision, name, new),
         Field::Protection => protection::set(revision, name, new),
         Field::Rto | Field::Rpo => {
             let kind = if field == Field::Rto { "rto" } else { "rpo" };
             let revision = tiers::detach(revision, name, kind)?;
-            if new.is_empty() {
-                return targets::clear(revision, name, kind);
-            }
-            targets::set(revision, name, kind, parse_time(new)?)
+            let changed = missing_rtos::around(revision, |revision| match new {
+                "" | NO_TARGET => targets::clear(revision, name, kind),
+                _ => targets::set(revision, name, kind, parse_time(new)?),
+            })?;
+            // Unlike an empty cell, `n/a` leaves no untested RTO behind.
+            if new == NO_TARGET { targets::clear(changed, name, kind) } else { Ok(changed) }
         }
     }
 }

@@ -17,7 +17,12 @@ impl Plan {
     pub(super) fn instead_of_appending(&self, change: &Change, appended: &Self) -> Result<Option<Self>, String> {
         let Some((application, field)) = change.edit.cell() else { return Ok(None) };
         let (Some(before), Some(after)) = (self.design(), appended.design()) else { return Ok(None) };
-        if cells::all(&before) == cells::all(&after) && before.scenario.doubts == after.scenario.doubts {
+        // An untested target has an empty cell, so its removal shows in no cell.
+        let untested = |design: &Design| design.scenario.objectives.values().filter_map(|one| one.untested()).count();
+        if cells::all(&before) == cells::all(&after)
+            && before.scenario.doubts == after.scenario.doubts
+            && untested(&before) == untested(&after)
+        {
             return Ok(Some(self.clone()));
         }
         let Some(path) = cells::time_path(&before, application, field) else { return Ok(None) };

@@ -26,6 +26,7 @@ mod edit;
 mod field;
 mod guesses;
 mod importing;
+mod missing_rtos;
 mod needs;
 mod protection;
 mod rates;

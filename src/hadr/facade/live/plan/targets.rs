@@ -115,6 +115,26 @@ pub(super) fn set(revision: Revision, application: &str, kind: &str, span: Span)
     confined(changed, &design, application)
 }
 
+/// Gives an application a placeholder for its RTO, which is not judged for `reason`, unless it has an RTO of any kind.
+pub(super) fn add_untested_rto(revision: Revision, application: &str, reason: &str) -> Result<Revision, String> {
+    let Revision { source, design } = &revision;
+    if !objectives(design, application, "rto").is_empty() {
+        return Ok(revision);
+    }
+    let (after, of, reason) = (disasters(source, design), scalar(application), scalar(reason));
+    let target = format!("{{at_most: 0 s, after: {after}, of: [{of}], untested: {reason}}}");
+    let name = unused_name(source, format!("rto of {application}"));
+    Revision::new(source.with(&[SECTION, &name, "rto"], &target).ok_or(BY_HAND)?)
+}
+
+/// Whether the only RTO of an application is the placeholder that [`add_untested_rto`] or an import adds for `reason`.
+pub(super) fn has_untested_rto(design: &Design, application: &str, reason: &str) -> bool {
+    match &objectives(design, application, "rto")[..] {
+        [only] => only.limit.0 == 0.0 && design.scenario.objectives[&only.name].untested() == Some(reason),
+        _ => false,
+    }
+}
+
 /// Removes the target of an application. Other applications that share the objective keep theirs.
 pub(super) fn clear(revision: Revision, application: &str, kind: &str) -> Result<Revision, String> {
     let Revision { mut source, design } = revision;

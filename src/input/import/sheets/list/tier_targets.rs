@@ -62,10 +62,15 @@ pub(super) fn add_missing_rtos(sheets: &[Sheet], applications: &mut [Application
         }
         let row_of_tier = find(sheets, (tier, one.tier_name.as_deref().unwrap_or_default()), Role::Rto);
         if row_of_tier.is_none_or(|(source, _)| is_open(source, Role::Rto)) {
-            let reason = format!("tier {tier} has no RTO; state one, or `n/a` if it needs none");
+            let reason = missing_rto_reason(tier);
             one.untested_targets.push(UntestedTarget { role: Role::Rto, limit: None, reason });
         }
     }
+}
+
+/// Returns why the RTO of an application is untested if its tier has been left without one.
+pub fn missing_rto_reason(tier: u32) -> String {
+    format!("tier {tier} has no RTO; state one, or `n/a` if it needs none")
 }
 
 /// The row with the strictest target for a tier, and whether nothing else can be meant. `text` is how the list writes
