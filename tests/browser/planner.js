@@ -79,7 +79,9 @@ const STEPS = [
   },
   async (page, question, time) => {
     await enter(page, question, time);
-    await shows(row(page, "Customer web shop"), "PASS");
+    // It has no time to spare, so it is late if someone is free early and begins a longer task.
+    await shows(row(page, "Customer web shop"), /UNPROVEN.*4 h/);
+    await shows(page.getByRole("region", { name: "Customer web shop" }), "is late if other work ends sooner");
   },
   async (page, application, find) => {
     await press(estate(page), application);
