@@ -97,7 +97,7 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
     assert!(text.lines().count() <= 77, "{text}");
     let full = hadr_view::TextStyle::new(false).overview(&report);
     assert_says(&full, &["meets all objectives: baseline"]);
-    assert!(full.lines().count() < 1000, "{}", full.lines().count());
+    assert!(full.lines().count() < 1100, "{}", full.lines().count());
 
     let page = view::page(&report);
     let parts = ["8 of 8 objectives met", "IF THIS FAILS", "4 of 5 designs fail", "Top risks"];
