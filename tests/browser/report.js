@@ -54,7 +54,7 @@ async function onFirstScreen(page, selector) {
 pageTest("the first screen has the verdict, the failures and the load", "payments", LAPTOP, async (page) => {
   assertHas(await onFirstScreen(page, ".conclusion"), "FAIL", "1 of 2 objectives missed");
   assertHas(
-    await onFirstScreen(page, "#effects [aria-current]:not(.remark)"),
+    await onFirstScreen(page, "#effects [aria-current]:first-child"),
     "london",
     "12,000",
     "17 min",
