@@ -17,6 +17,7 @@ pub(crate) fn swept_values(report: &Report) -> Option<String> {
 }
 
 /// Works like [`swept_values`], with the caller's words for each path and its value.
+#[cfg(feature = "charts")]
 pub(crate) fn swept_values_as(report: &Report, words: &dyn Fn(&str, &str) -> String) -> Option<String> {
     let comparison = report.comparison.as_ref()?;
     let swept = comparison.varies();
