@@ -85,7 +85,7 @@ test("on a phone, the grid has all designs within the screen", () =>
     FLAGSHIP,
     async (page) => {
       assert.deepEqual(await cutTexts(page.locator("#answer .table")), []);
-      const verdict = page.locator("#answer tr", { hasText: "verdict" }).locator("td").nth(3);
+      const verdict = page.locator("#answer tr", { hasText: "verdict" }).locator("td").nth(5);
       assert.match(await verdict.evaluate((cell) => getComputedStyle(cell, "::before").content), /no pairing/);
     },
     PHONE,
