@@ -108,7 +108,6 @@ for (const [host, inHost] of Object.entries(HOSTS)) {
         await enter(page, DELAY, "30 min");
         await enter(page, "RTO of Core Banking", "4 h 30 min");
         await press(page, "Close the message");
-        await press(estate(page), /^\d+ more/);
         await press(estate(page), "Intranet");
         await press(page, "Find fixes");
         await page.locator(".fix .verified").first().waitFor();
