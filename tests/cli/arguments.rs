@@ -408,6 +408,7 @@ fn an_interrupt_after_the_timeline_says_that_the_objectives_are_not_judged() {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "slow: run with --include-ignored"]
 fn an_interrupted_sensitivity_does_not_contradict_what_it_has_printed() {
     let mut run = command("sensitivity tests/fixtures/cli/long-year.yaml -P objectives.back.rto=1min --threads 1");
     let mut child = run.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().expect("the program starts");

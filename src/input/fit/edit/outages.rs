@@ -15,7 +15,7 @@ const LONGEST_NAMES: usize = 60;
 pub struct FittedOutage {
     /// The services that it takes down. It is written in the first, which is its *owner*.
     pub(in crate::fit) services: Vec<String>,
-    /// Its name under the `outages` of its owner.
+    /// The name of this outage under the `outages` of its owner.
     pub(in crate::fit) name: String,
     pub(in crate::fit) rates: FittedRates,
 }

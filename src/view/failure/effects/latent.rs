@@ -42,7 +42,7 @@ impl<'a> MainCause<'a> {
     }
 }
 
-/// Words whom a failure harms, and when: `Harmful to staff once sql has moved to spare`. `causes` are those that the
+/// Says whom a failure harms, and when: `Harmful to staff once sql has moved to spare`. `causes` are those that the
 /// failure is part of. Returns `None` if there are none.
 pub(super) fn label(report: &Report, failure: &Loss, causes: &[&MainCause]) -> Option<String> {
     let is_single = causes.first()?.is_single();

@@ -28,7 +28,7 @@ export class TrialPanel {
     this.values = new Map();
     /** @type {Set<string>} The paths whose sliders the user has added. */
     this.added = new Set();
-    /** @type {Objective[]} Those whose reasons choose the first sliders. */
+    /** @type {Objective[]} The objectives whose reasons choose the first sliders. */
     this.objectives = [];
     this.timer = 0;
 
